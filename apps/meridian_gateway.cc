@@ -119,14 +119,14 @@ api::MetricSet LinkMetrics(const topology::Topology& topology, const io::WanLink
 }
 
 // Where to dial whom: by the topology, but for those that the command line names.
-Endpoints WhomToDial(const topology::Topology& topology, RegionId own,
-                     const Endpoints& overridden) {
+io::PeerBook WhomToDial(const topology::Topology& topology, RegionId own,
+                        const Endpoints& overridden) {
   Endpoints endpoints = RemoteGateways(topology, own);
   for (auto& [peer, endpoint] : endpoints) {
     if (const auto other = overridden.find(peer); other != overridden.end())
       endpoint = other->second;
   }
-  return endpoints;
+  return {topology.epoch, std::move(endpoints)};
 }
 
 void SetCaps(const topology::Topology& topology, RegionId own, io::WanLink& wan) {
@@ -167,7 +167,8 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   link.listen = {listen.host, listen.port};
   link.exposure = security.exposure;
   if (security.credentials) link.security = SecurityOf(*security.credentials, machine);
-  link.peers = WhomToDial(topology, region.id, overridden);
+  link.peers = WhomToDial(topology, region.id, overridden).endpoints;
+  io::MovedPeers peers({topology.epoch, link.peers});
   link.cap_bits_per_second = static_cast<std::uint64_t>(arguments.link_mbit * 1e6);
   io::WanLink wan(
       process.loop(), std::move(link),
@@ -180,14 +181,17 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   process.driver().AfterTurn([&, view = std::uint64_t{0}]() mutable {
     wan.Require(ProtocolRequiredBy(machine.formats().known()));
     if (machine.sharing() > 0) wan.SetSharing(machine.sharing());
-    if (std::exchange(view, machine.ring().view()) == machine.ring().view()) return;
-    wan.SetPeers(WhomToDial(machine.ring().topology(), region.id, overridden));
+    if (std::exchange(view, machine.ring().view()) != machine.ring().view()) {
+      peers.SetInForce(WhomToDial(machine.ring().topology(), region.id, overridden));
+    }
+    if (!peers.TakeChange()) return;
+    wan.SetPeers(peers.ToDial());
     SetCaps(machine.ring().topology(), region.id, wan);
   });
   if (const auto started = wan.Start(); !started) {
     return Refuse("wan address", started.error().message);
   }
-  if (!process.OpenRing(machine.ring(), gateway.ring)) return kCannotStart;
+  if (!process.OpenRing(topology, machine.ring(), gateway.ring)) return kCannotStart;
   io::HttpExtras extras;
   extras.status = [&] { return LinksJson(machine.ring().topology(), wan, arguments.link_mbit); };
   extras.metrics = [&] { return LinkMetrics(machine.ring().topology(), wan); };

@@ -26,6 +26,7 @@ struct Arguments {
   bool cold = false;
   std::optional<bool> homes;
   bool failovers = false;
+  bool outages = false;
   bool log_alone = false;
   bool wide = false;
   bool rebuilds = false;
@@ -104,6 +105,9 @@ const std::map<std::string, sim::Plant> kPlants{
     {"sweep-uncounted", sim::Plant::kSweepUncounted},
     {"hide-gaps", sim::Plant::kHideGaps},
     {"tear-entries", sim::Plant::kTearEntries},
+    {"hide-health", sim::Plant::kHideHealth},
+    {"hide-problems", sim::Plant::kHideProblems},
+    {"unfit-standbys", sim::Plant::kUnfitStandbys},
 };
 
 constexpr const char* kFooter =
@@ -130,6 +134,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
   options.failovers = arguments.failovers;
+  options.outages = arguments.outages;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -149,6 +154,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
   if (arguments.failovers) command += " --failovers";
+  if (arguments.outages) command += " --outages";
   if (arguments.log_alone) command += " --home-log";
   return command + " --trace";
 }
@@ -299,6 +305,10 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
   app.add_flag("--home-log", arguments.log_alone,
                "the log of a home runs alone, without rings and clients, in a few milliseconds")
       ->excludes(homes, rebuilds, failovers);
+  app.add_flag("--outages", arguments.outages,
+               "disks fill or hang and links saturate for long, and status has to say so")
+      ->excludes(homes, rebuilds, failovers)
+      ->excludes("--home-log");
 }
 
 }  // namespace

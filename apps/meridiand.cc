@@ -138,7 +138,7 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
       ->type_name("SIZE")
       ->envname("MERIDIAN_MEMORY");
   app.add_option("--disk-reserve-mb", arguments.reserve_mb,
-                 "Refuse new values below this much free disk space, and all writes below a "
+                 "Refuse new values below this much free disk space, and copies from peers below a "
                  "quarter of it (default 512)")
       ->check(CLI::Range(0, 1 << 20))
       ->envname("MERIDIAN_DISK_RESERVE_MB");
@@ -244,9 +244,7 @@ void RenewSignsOfLife(io::Driver& driver, const node::RingNode& machine) {
 int RunNode(const topology::Topology& topology, const topology::Region& region,
             const topology::Node& node, const Arguments& arguments, OwnDisk& own,
             Security& security, std::uint64_t chance) {
-  const std::uint64_t reserve = arguments.reserve_mb << 20;
-  io::LastingStorage disk(own.storage(), arguments.data,
-                          {.low_bytes = reserve, .none_bytes = reserve / 4});
+  io::LastingStorage disk(own.storage(), arguments.data, {.low_bytes = arguments.reserve_mb << 20});
   const io::TableVerifier verifier(own.storage(), {}, StopOnDiskError);
   const io::MemoryGovernor governor = GovernorOf(own.storage(), arguments.memory_bytes);
   const ProcessId self = NodeProcess(region.id, node.id);
@@ -280,12 +278,13 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
       [&](Result<Done> synced, BatchId up_to) { process.driver().Committed(synced, up_to); });
 
   process.FollowFormat(machine.formats());
-  if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
+  if (!process.OpenRing(topology, machine.ring(), node.ring)) return kCannotStart;
   RenewSignsOfLife(process.driver(), machine);
   auto clients = OpenClientPort(process, topology, node, security, arguments.connections);
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
+  process.driver().AfterTurn([&] { process.SetEvictedKeys(machine.evicted_keys()); });
   if (!process.OpenRedis(topology, node.redis, machine.loading().why())) return kCannotStart;
   if (!process.OpenHttp(topology, node.http, ExtrasOf(own, arguments))) return kCannotStart;
   boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);

@@ -174,7 +174,7 @@ WEAKENINGS = {
         "local/ordered/sequencer.cc", "std::move(highest_.chain.receipts)", "{}"
     ),
     "starved-leads": of_order(
-        "node/requests/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"
+        "node/requests/sequencer_choice.cc", "liveness_.HealthOf(node).fitness()", "Fitness::kFit"
     ),
     "no-excuse": of_order("node/requests/sequencer_choice.cc", "now + 2 * silence", "now"),
     "excuse-lasts": Weakening(

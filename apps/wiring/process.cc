@@ -40,10 +40,38 @@ constexpr auto kLookAtKeys = std::chrono::seconds(2);
 constexpr auto kWarnBefore = std::chrono::days(30);
 constexpr auto kWarnEach = std::chrono::hours(24);
 
+// Returns the ring addresses of the other processes of that one's region.
+io::PeerBook RingPeersIn(const topology::Topology& topology, ProcessId self) {
+  io::PeerBook peers{topology.epoch};
+  const topology::Region* const region = topology.FindRegion(self.region);
+  if (region == nullptr) return peers;
+  for (const topology::Node& node : region->nodes)
+    peers.endpoints[NodeProcess(self.region, node.id)] = {node.ring.host, node.ring.port};
+  for (const topology::Gateway& gateway : region->gateways)
+    peers.endpoints[{self.region, Role::kGateway, gateway.id}] = {gateway.ring.host,
+                                                                  gateway.ring.port};
+  peers.endpoints.erase(self);
+  return peers;
+}
+
+// The nodes of the former layout count for as long as they may have rows to hand over.
+io::PeerBook RingPeers(const topology::Ring& ring) {
+  io::PeerBook peers = RingPeersIn(ring.topology(), ring.self());
+  if (const topology::Topology* const former = ring.former_topology())
+    peers.endpoints.merge(RingPeersIn(*former, ring.self()).endpoints);
+  return peers;
+}
+
+std::map<ProcessId, std::string> ZmqEndpoints(const io::PeerEndpoints& peers) {
+  std::map<ProcessId, std::string> endpoints;
+  for (const auto& [peer, at] : peers) endpoints[peer] = ZmqEndpoint({at.host, at.port});
+  return endpoints;
+}
+
 // Of this region: whom the ring listens to.
 std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
   std::map<ProcessId, std::string> names;
-  for (const auto& [process, endpoint] : RingPeers(ring)) {
+  for (const auto& [process, endpoint] : RingPeers(ring).endpoints) {
     names[process] = ring.topology().NameOf(process);
     const topology::Topology* former = ring.former_topology();
     if (names[process] != ToString(process) || former == nullptr) continue;
@@ -82,7 +110,8 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
                         WriteQuorumOf(ring, *space),
                         is_home,
                         is_home || ring.topology().global_pubsub,
-                        space->keyspace_events};
+                        space->keyspace_events,
+                        ring.topology().FindPlacement(space->placement)->evict_above};
   }
   return databases;
 }
@@ -119,23 +148,6 @@ void AddProtocolOption(CLI::App& app, unsigned& speaks) {
                      std::to_string(kNewestProtocol))
       ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))
       ->envname("MERIDIAN_PROTOCOL");
-}
-
-std::map<ProcessId, std::string> RingPeers(const topology::Ring& ring) {
-  std::map<ProcessId, std::string> peers;
-  const RegionId here = ring.self().region;
-  for (const topology::Topology* topology : {&ring.topology(), ring.former_topology()}) {
-    const topology::Region* region = topology == nullptr ? nullptr : topology->FindRegion(here);
-    if (region == nullptr) continue;
-    for (const topology::Node& node : region->nodes) {
-      peers.emplace(NodeProcess(here, node.id), ZmqEndpoint(node.ring));
-    }
-    for (const topology::Gateway& gateway : region->gateways) {
-      peers.emplace(ProcessId{here, Role::kGateway, gateway.id}, ZmqEndpoint(gateway.ring));
-    }
-  }
-  peers.erase(ring.self());
-  return peers;
 }
 
 Process::Process(std::string name, Machine& machine, io::Driver::Options options,
@@ -181,10 +193,13 @@ io::UnauthenticatedLimits Process::unauthenticated_limits() const {
   return limits;
 }
 
-bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind) {
+bool Process::OpenRing(const topology::Topology& file, const topology::Ring& ring,
+                       const topology::Address& bind) {
   if (security_.credentials && !UseRingKeys(ring)) return false;
+  ring_peers_ = std::make_unique<io::MovedPeers>(RingPeersIn(file, ring.self()));
+  ring_peers_->SetInForce(RingPeers(ring));
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
-                               RingPeers(ring)};
+                               ZmqEndpoints(ring_peers_->ToDial())};
   options.queue_bytes_max = std::max(queue_bytes_ / 4, kPeerQueueBytesLeast);
   // A frame has about a MiB, unless it holds a larger row.
   options.frames_received_max = static_cast<int>(queue_bytes_ >> 20);
@@ -237,10 +252,12 @@ void Process::PublishView(const topology::Ring& ring) {
 }
 
 void Process::FollowView(const topology::Ring& ring) {
-  if (std::exchange(view_, ring.view()) == ring.view()) return;
-  PublishView(ring);
-  if (ring_keys_) ring_keys_->SetProcesses(NamesInRing(ring));
-  ring_->SetPeers(RingPeers(ring));
+  if (std::exchange(view_, ring.view()) != ring.view()) {
+    PublishView(ring);
+    if (ring_keys_) ring_keys_->SetProcesses(NamesInRing(ring));
+    ring_peers_->SetInForce(RingPeers(ring));
+  }
+  if (ring_peers_->TakeChange()) ring_->SetPeers(ZmqEndpoints(ring_peers_->ToDial()));
 }
 
 // Before any socket binds: nobody would judge who connects.
@@ -446,6 +463,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   driver_->AfterTurn([this, &why_loading, published = why_loading]() mutable {
     if (why_loading != published) why_loading_.Set(published = why_loading);
   });
+  redis_->UseEvictedKeys([this] { return evicted_keys_.load(std::memory_order_relaxed); });
   redis_->UseLoading([this] { return *why_loading_.Get(); });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());

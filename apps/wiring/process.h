@@ -6,6 +6,7 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <atomic>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <csignal>
@@ -30,6 +31,7 @@
 #include "io/redis/redis_server.h"
 #include "io/security/refusal_log.h"
 #include "io/security/ring_keys.h"
+#include "io/tcp/moved_peers.h"
 #include "io/zmq/client_port.h"
 #include "io/zmq/zap_handler.h"
 #include "io/zmq/zmq_ring.h"
@@ -42,10 +44,6 @@ namespace meridian::apps {
 
 // Reads and checks the file; says on stderr what is wrong.
 std::optional<topology::Topology> ReadTopology(const std::string& file);
-
-// Every process of the region but `self`, and its ring address. While a layout is changed, and as
-// long as its nodes may have rows to hand over, those of the former one, too.
-std::map<ProcessId, std::string> RingPeers(const topology::Ring& ring);
 
 // Before any thread starts: neither a closed terminal nor the end of who reads the log ends this
 // process from now on, and its scheduling trades wake-up latency on busy cores for longer turns.
@@ -82,7 +80,8 @@ class Process {
   // system of format 2. `formats` must outlive this object.
   void FollowFormat(const local::FormatGossip& formats);
   // Each says on stderr why when it fails.
-  bool OpenRing(const topology::Ring& ring, const topology::Address& bind);
+  bool OpenRing(const topology::Topology& file, const topology::Ring& ring,
+                const topology::Address& bind);
   // After OpenRing, which says what is in force.
   bool OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                 io::HttpExtras extras);
@@ -91,6 +90,11 @@ class Process {
   // keeps `why_loading` up to date, and it outlives this object.
   bool OpenRedis(const topology::Topology& topology, const topology::Address& bind,
                  const std::string& why_loading);
+
+  // INFO shows this.
+  void SetEvictedKeys(std::uint64_t count) {
+    evicted_keys_.store(count, std::memory_order_relaxed);
+  }
 
   boost::asio::io_context& loop() { return loop_; }
   zmq::context_t& zmq() { return zmq_; }
@@ -160,6 +164,7 @@ class Process {
   ClientSteering steering_{log_};
   io::Published<ServedView> served_view_;
   io::Published<std::string> why_loading_;
+  std::atomic<std::uint64_t> evicted_keys_ = 0;
   io::ConnectionLoops connection_loops_;
   zmq::context_t zmq_;
   boost::asio::signal_set signals_;
@@ -178,6 +183,7 @@ class Process {
   std::unique_ptr<io::ZapHandler> doorkeeper_;
   std::unique_ptr<io::Driver> driver_;
   std::unique_ptr<io::ZmqRing> ring_;
+  std::unique_ptr<io::MovedPeers> ring_peers_;
   Role role_ = Role::kNode;
   std::uint64_t view_ = 0;                           // whose peers ring_ has
   std::shared_ptr<io::OutsideWatch> outside_watch_;  // A gateway has none.

@@ -84,6 +84,14 @@ groups:
           summary: "The disk of {{ $labels.process }} is nearly full: the node refuses new values."
           runbook: docs/runbooks/a-disk-is-full.md
 
+      - alert: MeridianDiskHangs
+        expr: meridian_node_disk_hung > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.process }} hangs: the node no longer counts as a replica."
+          runbook: docs/runbooks/a-disk-hangs.md
+
       - alert: MeridianDiskFills
         expr: >-
           predict_linear(meridian_node_disk_free_bytes[6h], 4 * 86400) < 0

@@ -129,6 +129,21 @@ tests:
               runbook: docs/runbooks/a-disk-is-full.md
       - {alertname: MeridianDiskNearlyFull, eval_time: 25m}
 
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_disk_hung{region="us-east",process="us-east-1"}'
+        values: 0+0x10 1+0x10 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianDiskHangs, eval_time: 9m}
+      - alertname: MeridianDiskHangs
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: "The disk of us-east-1 hangs: the node no longer counts as a replica."
+              runbook: docs/runbooks/a-disk-hangs.md
+      - {alertname: MeridianDiskHangs, eval_time: 25m}
+
   # 1.2 GB an hour are 115 in four days.
   - interval: 1m
     input_series:

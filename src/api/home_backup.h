@@ -2,6 +2,7 @@
 //
 //     backup    read, read, ..., read            pages of rows, and the rows that changed meanwhile
 //     restore   look, begin, erase ..., write ..., end     clients are refused from begin to end
+//     await     the node that is asked keeps these databases closed while they have no rows at all
 //
 // Any node takes a step to the home, as it does its clients' requests. Each step may be repeated.
 
@@ -69,7 +70,7 @@ struct HomeRestoreId {
 };
 
 struct HomeBackupStep {
-  enum class Kind : std::uint8_t { kRead, kLook, kBegin, kErase, kWrite, kEnd };
+  enum class Kind : std::uint8_t { kRead, kLook, kBegin, kErase, kWrite, kEnd, kAwait };
 
   Kind kind = Kind::kRead;
   std::vector<NamespaceId> spaces{};  // These are of one home. A read names any one of them.
@@ -84,7 +85,7 @@ struct HomeBackupStep {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, spaces, reading, restore, number, replaces, saved_in, rows);
-    codec::Require(kind <= Kind::kEnd && !spaces.empty(), "unknown step of a home's backup");
+    codec::Require(kind <= Kind::kAwait && !spaces.empty(), "unknown step of a home's backup");
   }
 };
 

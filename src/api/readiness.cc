@@ -58,6 +58,11 @@ ClientAnswer JudgeReadiness(const topology::Ring& ring, const ReadinessEvidence&
     reason = std::to_string(evidence.without_quorum) + " of " +
              std::to_string(evidence.partitions) + " partitions lack a quorum of their replicas";
   }
+  if (reason.empty() && evidence.least_lag_elsewhere_ms &&
+      !HasEnoughQuorums(evidence.partitions, evidence.without_room)) {
+    reason = std::to_string(evidence.without_room) + " of " + std::to_string(evidence.partitions) +
+             " partitions have no disk space for new values, and another region has";
+  }
   if (reason.empty()) reason = ReasonOfReturn(ring, evidence);
   const std::uint64_t lag_ms = evidence.lag_ms.value_or(0);
   const bool has_better = max_lag_ms && evidence.least_lag_elsewhere_ms &&
@@ -73,6 +78,8 @@ ClientAnswer JudgeReadiness(const topology::Ring& ring, const ReadinessEvidence&
   if (evidence.without_quorum != 0) {
     body += R"(,"partitions_without_quorum":)" + std::to_string(evidence.without_quorum);
   }
+  if (evidence.without_room != 0)
+    body += R"(,"partitions_without_room":)" + std::to_string(evidence.without_room);
   return {.values = {body + '}'}};
 }
 

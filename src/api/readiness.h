@@ -2,6 +2,7 @@
 //
 //     removed, joining, leaving, drained, away               no
 //     more than 5 % of the partitions lack a quorum          no
+//     more than 5 % refuse values, and another region serves no
 //     was down, and has not caught up with another region    no
 //     lags by more than asked, and another region does not   no
 //     anything else, also in isolation                       yes, with what is amiss
@@ -27,6 +28,7 @@ struct ReadinessEvidence {
   bool is_isolated = false;
   std::optional<std::uint64_t> lag_ms;                  // behind the regions that it hears
   std::optional<std::uint64_t> least_lag_elsewhere_ms;  // among those that invite clients
+  std::size_t without_room = 0;                         // These partitions refuse new values.
 };
 
 bool HasEnoughQuorums(std::size_t partitions, std::size_t without_quorum);

@@ -22,6 +22,9 @@
 
 namespace meridian::api {
 
+// What usually passes by itself, such as an election, is a problem once it has lasted so long.
+inline constexpr Duration kProblemAfter = std::chrono::seconds(10);
+
 class Report {
  public:
   using Labels = std::map<std::string, std::string>;
@@ -48,6 +51,14 @@ class Report {
     }
   }
 
+  // Tells of something that fails clients or costs a replica. `meridian status` and the console
+  // show the sentence, which names the cause and what helps.
+  void Problem(std::string subject, std::string sentence) {
+    Show({"problems", std::move(subject)}, std::move(sentence));
+    ++problems_;
+  }
+  std::size_t problems() const { return problems_; }
+
   // What only grows, from this start on.
   void Counter(const char* name, const char* help, std::uint64_t value, Labels labels = {}) {
     Add({MetricKind::kCounter, name, help, std::move(labels), static_cast<std::int64_t>(value)});
@@ -72,6 +83,7 @@ class Report {
   std::string prefix_;
   std::vector<Field> fields_;
   MetricSet metrics_;
+  std::size_t problems_ = 0;
 };
 
 }  // namespace meridian::api

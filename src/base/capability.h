@@ -31,6 +31,9 @@ enum class Capability : std::uint8_t {
   kQuietFormatGossip,  // Nodes do not poll their peers for a later format.
   kPageStreams,        // Pages come in streams, skip unchanged leaves, and serve large backlogs.
   kLinkSettings,       // A topology caps and pauses links, and names the source of a new region.
+  kHealthNotices,      // Nodes tell all of their health, and work moves to those that are fitter.
+  kAddressedRows,      // The rows of a home with a log name the start of their receiver.
+  kEviction,           // A placement can be a cache.
 };
 
 // Returns the first format that has the capability.
@@ -52,7 +55,10 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kHomes:
     case Capability::kQuietFormatGossip: return 4;
     case Capability::kPageStreams:
-    case Capability::kLinkSettings: return 5;
+    case Capability::kLinkSettings:
+    case Capability::kHealthNotices:
+    case Capability::kAddressedRows:
+    case Capability::kEviction: return 5;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

@@ -2,6 +2,7 @@
 //
 //     plenty    everything
 //     low       no new values of clients; deletes, copies of other nodes' writes, repair go on
+//     scarce    no copies of new values either; ballots, deletes and compaction go on
 //     none      nothing is written; reads go on
 //
 // A driver answers from a cached figure: cheap enough to ask for each request.
@@ -13,11 +14,16 @@
 
 namespace meridian {
 
-enum class DiskRoom : std::uint8_t { kPlenty, kLow, kNone };
+enum class DiskRoom : std::uint8_t { kPlenty, kLow, kScarce, kNone };
+
+// Status pages, metrics and gossip have three levels, of which the last stands for scarce and none.
+constexpr std::uint8_t LevelOf(DiskRoom room) {
+  return static_cast<std::uint8_t>(room == DiskRoom::kNone ? DiskRoom::kScarce : room);
+}
 
 inline const char* NameOf(DiskRoom room) {
   constexpr const char* kNames[] = {"plenty", "low", "none"};
-  return kNames[static_cast<std::size_t>(room)];
+  return kNames[LevelOf(room)];
 }
 
 struct DiskSpace {

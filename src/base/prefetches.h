@@ -39,6 +39,8 @@ class Prefetches {
   void MoveTo(Output& output);
 
   std::size_t open() const { return open_.size(); }
+  // Returns the id of the one that has been open for longest, or 0.
+  std::uint64_t oldest() const { return open_.empty() ? 0 : open_.begin()->first; }
   std::uint64_t ordered() const { return last_id_; }
 
  private:

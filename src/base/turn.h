@@ -101,6 +101,7 @@ class Turn final : public Storage {
   }
   // Whether a batch was taken for which no sync has been asked.
   bool HasDeferredSync() const { return last_taken_ > std::max(sync_asked_, durable_); }
+  bool AwaitsSync() const { return sync_asked_ > durable_; }
   void MarkDurable(BatchId up_to) { durable_ = std::max(durable_, up_to); }
   BatchId durable() const { return durable_; }
   // Whether Scan sees all that was written.

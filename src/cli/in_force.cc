@@ -12,6 +12,7 @@
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
+#include "io/tcp/moved_peers.h"
 #include "topology/start_file.h"
 
 namespace meridian::cli {
@@ -56,6 +57,39 @@ std::optional<InForce> AskOneOf(const topology::Region& region, Effort effort) {
   return told;
 }
 
+io::PeerBook HttpAddressesIn(const topology::Topology& topology) {
+  io::PeerBook book{topology.epoch};
+  for (const topology::Region& region : topology.regions) {
+    for (const topology::Node& node : region.nodes)
+      book.endpoints[NodeProcess(region.id, node.id)] = {node.http.host, node.http.port};
+    for (const topology::Gateway& gateway : region.gateways)
+      book.endpoints[{region.id, Role::kGateway, gateway.id}] = {gateway.http.host,
+                                                                 gateway.http.port};
+  }
+  return book;
+}
+
+// Gives the processes that have moved the addresses at which the command line reaches them.
+void FollowMoves(const topology::Topology& file, topology::Topology& in_force) {
+  for (const auto& [process, at] :
+       io::FindMovedPeers(HttpAddressesIn(file), HttpAddressesIn(in_force))) {
+    topology::Region& region =
+        *std::ranges::find(in_force.regions, process.region, &topology::Region::id);
+    if (process.role == Role::kGateway) {
+      std::ranges::find(region.gateways, process.number, &topology::Gateway::id)->http = {at.host,
+                                                                                          at.port};
+      continue;
+    }
+    const NodeId id{process.number};
+    topology::Node& node = *std::ranges::find(region.nodes, id, &topology::Node::id);
+    const topology::Node& stated =
+        *std::ranges::find(file.FindRegion(region.id)->nodes, id, &topology::Node::id);
+    node.http = stated.http;
+    node.client = stated.client;
+    node.redis = stated.redis;
+  }
+}
+
 // Within one epoch, the region that decides knows best who is still needed.
 bool IsNewer(const InForce& told, RegionId teller, const std::optional<InForce>& newest) {
   if (!newest) return true;
@@ -81,6 +115,7 @@ void AskSilentRegions(const topology::Topology& known, Effort effort, RegionSurv
     survey.answered.insert(region);
     if (IsNewer(*told, region, survey.newest)) survey.newest = std::move(told);
   }
+  if (survey.newest) FollowMoves(known, survey.newest->everybody);
 }
 
 // Whether a newer topology can only be one that was taken over with --alone, or a moment ago.
@@ -162,6 +197,7 @@ std::optional<InForce> AskDecidingRegion(const topology::Topology& known) {
   while (newest) {
     const topology::Region* decides = newest->everybody.DecidingRegion();
     std::optional<InForce> told = decides == nullptr ? std::nullopt : AskRegion(*decides);
+    if (told) FollowMoves(known, told->everybody);
     if (!told || told->topology.epoch == newest->topology.epoch) return told;
     if (told->topology.epoch > newest->topology.epoch) {
       newest = std::move(told);

@@ -19,7 +19,7 @@ namespace meridian::cli {
 struct InForce {
   topology::Topology topology;  // what was decided last
   // The same; until the change is complete also with the processes that it takes away, which are
-  // needed so long.
+  // needed so long. A process that has moved has the file's addresses here (io/tcp/moved_peers.h).
   topology::Topology everybody;
   // Where the rows are, under the present epoch: what a change is planned from.
   topology::Layout serving;

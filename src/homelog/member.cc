@@ -62,6 +62,8 @@ void Member::Receive(Instant now, Message message) {
     peer.echoed_copy = message.echoed_copy;
     peer.echoed_index = message.echoed_index;
     peer.heard_at = now;
+    peer.notes = message.notes;
+    if (peer.notes.fitness > Fitness::kSlow) peer.unfit_at = now;
     // A step finds out whether the home has only missed an outcome, or has forgotten entries.
     if (memory_.Leads(own) && from.last.term == own.promised && from.last > own.last.at) {
       has_work_ = true;
@@ -330,11 +332,14 @@ Fate Member::FateOf(const Position& awaited) const {
 Message Member::MessageTo(RegionId region, Message::Kind kind) const {
   const State& own = memory_.state;
   const Standing& theirs = memory_.peers.at(region).standing;
+  const Notes& notes = memory_.settings.notes;
   return {kind,
           {own.id, own.serial, own.condition, memory_.has_rows, own.promised, own.is_home,
            own.last.at, own.last.time_ms, own.cursor},
           theirs.copy,
-          theirs.last.index};
+          theirs.last.index,
+          {},
+          own.condition == Condition::kBlank ? notes : Notes{notes.fitness}};
 }
 
 void Member::Send(RegionId region, Message::Kind kind, bool is_beat) {

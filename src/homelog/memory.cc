@@ -10,6 +10,8 @@ constexpr std::size_t kVotersMax = 3;
 constexpr Duration kGrace = std::chrono::seconds(2);
 // The others elect no successor of a deaf home until it has stopped sending.
 constexpr Duration kSendsUnheardFor = 2 * kBeat;
+// A standby takes over from an unfit home once it has been fit for so long.
+constexpr Duration kFitToInheritAfter = std::chrono::seconds(10);
 
 // An isolated home must not lose the need for a lease by dropping a voter.
 std::size_t MostVoters(const Memory& memory, const State& own) {
@@ -102,6 +104,10 @@ bool Memory::HearsCopy(Instant now, CopyId copy) const {
 
 bool Memory::SendsTo(Instant now, RegionId region) const {
   const Peer* const peer = Heard(now, region);
+  // What is left of its disks is for deletes.
+  if (peer != nullptr && peer->notes.fitness == Fitness::kOutOfSpace &&
+      settings.notes.fitness < Fitness::kLowOnSpace && StandbyOutOfSpace(now) == RegionId{})
+    return false;
   return (peer != nullptr && now - peer->heard_at < kSendsUnheardFor) || now - reign_began < kGrace;
 }
 
@@ -145,6 +151,17 @@ std::optional<Refusal> Memory::RefusalOf(Instant now, const State& own) const {
                  "no majority of its regions has confirmed " + self() + " as its home"};
 }
 
+RegionId Memory::StandbyOutOfSpace(Instant now) const {
+  RegionId full{};
+  const bool has_majority = state.last.voters.IsMajority([&](CopyId id) {
+    if (!HearsCopy(now, id)) return id == state.id;
+    const bool is_full = peers.at(id.region).notes.fitness == Fitness::kOutOfSpace;
+    if (is_full) full = id.region;
+    return !is_full;
+  });
+  return has_majority || !NeedsLease(*this, state) ? RegionId{} : full;
+}
+
 std::optional<Voters> Memory::NextVoters(Instant now, const State& own) const {
   if (!HasSettledVoters(*this, own)) return std::nullopt;
   const Voters& voters = own.last.voters;
@@ -161,13 +178,19 @@ std::optional<Voters> Memory::NextVoters(Instant now, const State& own) const {
     next.ids.push_back(peer.standing.copy);
     return next;
   }
-  return std::nullopt;
+  // A home without standbys goes on serving while its first one copies it, whatever it is to
+  // survive.
+  next.may_serve_alone = peers.empty() && !settings.survives_region;
+  return next.may_serve_alone && !voters.may_serve_alone ? std::optional(next) : std::nullopt;
 }
 
 RegionId Memory::Heir(Instant now, const State& own) const {
   if (!HasSettledVoters(*this, own)) return {};
   for (const auto& [region, peer] : peers) {
-    const bool is_wanted = now < moves_until ? region == moves_to : !settings.Stays(settings.self);
+    const bool is_fitter = settings.is_unfit && now - peer.unfit_at >= kFitToInheritAfter &&
+                           !settings.drained.contains(region);
+    const bool is_wanted =
+        now < moves_until ? region == moves_to : is_fitter || !settings.Stays(settings.self);
     const bool is_ready = now - peer.heard_at < kBeat && own.last.voters.Has(peer.standing.copy) &&
                           peer.progress.KeepsUp(state);
     if (is_wanted && is_ready && settings.Stays(region)) return region;

@@ -29,7 +29,7 @@ inline constexpr Duration kHeardFor = std::chrono::seconds(3);
 inline constexpr Duration kListensAfterStart = std::chrono::seconds(8);
 inline constexpr Instant kLongAgo = Instant{} - std::chrono::hours(24);
 
-// This is what the topology says.
+// This is what the topology says, and what the node knows of its region.
 struct Settings {
   RegionId self{};
   RegionId first_home{};
@@ -38,6 +38,11 @@ struct Settings {
   bool survives_region = false;
   std::uint64_t log_bytes_max = 0;  // With 0 the log waits for every member.
   bool streams_pages = false;       // Every member keeps a page that has come too early.
+  std::set<RegionId> drained{};     // Only an operator or an election makes these the home.
+  Notes notes{};
+  bool is_unfit = false;          // The region has been unable to take new values for some seconds.
+  bool has_served_alone = false;  // This node has seen it serve here without a log.
+  Change closing{};  // In any database, this row keeps clients out until a restore has ended.
 
   bool Stays(RegionId region) const {
     return members.contains(region) && !leaving.contains(region);
@@ -51,6 +56,8 @@ struct Peer {
   std::uint64_t echoed_index = 0;
   Instant heard_at = kLongAgo;
   Instant probed_at = kLongAgo;
+  Notes notes{};
+  Instant unfit_at = kLongAgo;
   Progress progress{};  // This is of the term that Memory::led names.
 };
 
@@ -113,6 +120,9 @@ struct Memory {
     return now < listens_until && own.last.at == resumed_at && MayBeReplaced(now, own);
   }
   std::optional<Refusal> RefusalOf(Instant now, const State& own) const;
+  // Returns a standby that is out of space, if the home has no majority without such a one. The
+  // home then refuses new values, so that reads and deletes can go on.
+  RegionId StandbyOutOfSpace(Instant now) const;
   // Returns the voters for the next entry, if they are to change with it.
   std::optional<Voters> NextVoters(Instant now, const State& own) const;
   // Returns the region that it is to hand over to with the next entry, if there is one.

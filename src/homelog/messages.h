@@ -14,6 +14,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/health.h"
 #include "homelog/copy.h"
 
 namespace meridian::homelog {
@@ -63,6 +64,20 @@ struct Append {
   }
 };
 
+// What a region adds to its messages from format 5 on.
+struct Notes {
+  Fitness fitness = Fitness::kFit;
+  // A blank copy tells of the databases that had keys in the backup that its region came from.
+  std::vector<NamespaceId> awaited{};
+
+  bool empty() const { return fitness == Fitness::kFit && awaited.empty(); }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(fitness, awaited);
+    codec::Require(fitness <= Fitness::kUnable, "unknown fitness of a region");
+  }
+};
+
 struct Message {
   enum class Kind : std::uint8_t { kReport, kAppend, kPoll, kWilling, kAsk, kVote, kMismatch };
 
@@ -72,12 +87,14 @@ struct Message {
   CopyId echoed_copy{};
   std::uint64_t echoed_index = 0;
   Append append{};
+  Notes notes{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, from, echoed_copy, echoed_index);
     codec::Require(kind <= Kind::kMismatch, "unknown message of a home's log");
     if (kind == Kind::kAppend) archive(append);
+    codec::Trailing(archive, notes);
   }
 };
 

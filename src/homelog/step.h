@@ -63,6 +63,7 @@ struct StepResult {
   std::map<RegionId, Page> pages{};
   std::vector<OrderResult> orders{};
   std::vector<std::string> events{};  // These are sentences for the node's log.
+  std::string failover{};  // If this region has taken the home over, this says from where and how.
 };
 
 // Returns when a copy in this state may next poll for an election, or kNever.
@@ -92,6 +93,7 @@ class Step {
 
   // These are in step_home.cc.
   void BeginLog();
+  void CloseAwaitedDatabases();
   void BecomeHome(const Term& term, std::optional<Voters> voters, const std::string& how);
   bool HasLostEntries() const;
   void Lead();

@@ -7,6 +7,8 @@
 namespace meridian::homelog {
 namespace {
 
+constexpr Duration kFirstReportsComeWithin = kBeat * 3 / 2;
+
 std::string NamesOfVoters(const Settings& settings, const Voters& voters) {
   std::string names;
   for (const CopyId voter : voters.ids) {
@@ -18,21 +20,46 @@ std::string NamesOfVoters(const Settings& settings, const Voters& voters) {
 }  // namespace
 
 // A region that was wiped is blank too, so every other one has to say that it holds nothing, and
-// say so after it has heard of this copy. A home that had no log goes on serving while it is
+// say so after it has heard of this copy. A home that has just served without a log was not wiped.
+// It waits only a moment for a silent region, which may be joining, and goes on serving while it is
 // copied.
 void Step::BeginLog() {
   if (!result_.has_rows && settings_.self != settings_.first_home) return;
+  const bool may_go_on = settings_.has_served_alone && !result_.is_new_reign &&
+                         now_ - memory_.reign_began >= kFirstReportsComeWithin;
+  bool has_heard_all = !memory_.peers.empty();
   for (const auto& [region, peer] : memory_.peers) {
-    const bool holds_nothing = peer.standing.condition == Condition::kBlank &&
-                               !peer.standing.has_rows && peer.echoed_copy == own_.id;
-    if (!holds_nothing || memory_.Heard(now_, region) == nullptr) return;
+    if (peer.standing.condition != Condition::kBlank || peer.standing.has_rows) return;
+    if (peer.echoed_copy == own_.id && memory_.Heard(now_, region) != nullptr) continue;
+    if (!may_go_on) return;
+    has_heard_all = false;
   }
-  const bool is_nothing = !result_.has_rows && memory_.peers.empty();
+  const bool is_nothing = !result_.has_rows && !has_heard_all;
   BecomeHome({{is_nothing ? kGenerationOfNothing : 1, own_.id}, 0, own_.id},
-             Voters{{own_.id}, 1, 0, result_.has_rows}, "begins its log");
+             Voters{{own_.id}, 1, 0, result_.has_rows || settings_.has_served_alone},
+             "begins its log");
+}
+
+// No entry has to carry these rows, because every standby begins with a copy.
+void Step::CloseAwaitedDatabases() {
+  const auto close = [&](const Notes& notes) {
+    for (const NamespaceId space : notes.awaited)
+      copy_.rows().Write({space, settings_.closing.row.key}, settings_.closing.value);
+  };
+  close(settings_.notes);
+  for (const auto& [region, peer] : memory_.peers) close(peer.notes);
 }
 
 void Step::BecomeHome(const Term& term, std::optional<Voters> voters, const std::string& how) {
+  if (own_.condition == Condition::kBlank && !result_.has_rows) CloseAwaitedDatabases();
+  if (const RegionId last = own_.last.at.term.home.region;
+      last != RegionId{} && last != settings_.self) {
+    result_.failover = "from " + settings_.NameOf(last) + " to " +
+                       settings_.NameOf(settings_.self) +
+                       (voters                             ? ", by force"
+                        : own_.last.heir == settings_.self ? ", by a handover"
+                                                           : ", by an election");
+  }
   own_.promised = term;
   own_.is_home = true;
   own_.condition = Condition::kComplete;
@@ -85,7 +112,8 @@ void Step::Lead() {
     header.voters = *std::move(voters);
     Note("makes " + NamesOfVoters(settings_, header.voters) + " its voters");
   } else if (header.heir = memory_.Heir(now_, own_); header.heir != RegionId{}) {
-    Note("hands over to " + settings_.NameOf(header.heir));
+    Note("hands over to " + settings_.NameOf(header.heir) +
+         (settings_.is_unfit ? ", because of its disks" : ""));
   }
   const bool is_news = header.voters.since == header.at.index || header.heir != RegionId{};
   const bool is_awaited = memory_.Leads(own_) && memory_.awaited >= header.at.index;

@@ -220,6 +220,8 @@ api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout
 
 api::ClientAnswer BackupService::Take(api::BackupPage page) {
   if (auto objection = ObjectionTo(page.partition)) return *objection;
+  if (!replica_.TakesCopies())
+    return Refused(api::Status::kUnavailable, "this node's disk is full");
   const auto belongs = [&](const crdt::RowKey& key) {
     return replica_.ring().PartitionOfToken(key.placement, key.token()) == page.partition;
   };

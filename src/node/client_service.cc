@@ -9,6 +9,7 @@
 #include "api/write_stall.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
+#include "node/eviction/evictor.h"
 
 namespace meridian::node {
 namespace {
@@ -52,11 +53,16 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
                    return counts ? ordering_.ReportOn(now, partition, slot) : std::nullopt;
                  }),
       homes_(
-          {options, ring, turn, log, coordinator, ordering, loading, forwarder_, tickets_,
+          {options, ring, turn, log, coordinator, ordering, liveness, loading, forwarder_, tickets_,
            [this](Moment now, const HomeOrigin& origin, api::KeyCommand command) {
              Admit(now, {origin}, std::move(command), std::nullopt);
            },
            [this](std::uint64_t id, api::ClientAnswer answer) { Finish(id, std::move(answer)); }}),
+      evictor_(std::make_unique<Evictor>(
+          options.eviction, coordinator.replica(), ordering, tickets_,
+          [this](Moment now, crdt::PartitionKey key) {
+            return !leaving_ && !loading_.IsLoading() && IsSequencerOf(now, key);
+          })),
       paged_(ring, coordinator, signer, tickets_, options.summaries),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
@@ -64,6 +70,15 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       sessions_(ring) {}
 
 ClientService::~ClientService() = default;
+
+std::uint64_t ClientService::evicted_keys() const {
+  return evictor_->evicted_keys();
+}
+
+bool ClientService::IsSequencerOf(Moment now, crdt::PartitionKey partition) const {
+  const topology::PreferenceList* const list = ring_.ListOf(partition);
+  return list != nullptr && forwarder_.IsSequencer(now, *list, {});
+}
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
@@ -234,7 +249,8 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   const bool is_sequenced = IsOrdered(request.command);
   const auto* const sender = std::get_if<Peer>(&waiting.origin);
   const Route route{{sender == nullptr ? 0 : sender->process.number}, is_filling};
-  const bool is_anothers = is_sequenced && !forwarder_.IsSequencer(now, list, route);
+  const bool is_anothers = is_sequenced ? !forwarder_.IsSequencer(now, list, route)
+                                        : !left && forwarder_.HasFitterPrimary(request);
   const bool is_filled_primary = list.IsPrimary(Self()) && !is_filling;
   const bool may_run = is_filled_primary && !is_anothers;
   const bool is_listed = std::ranges::find(list.nodes, Self()) != list.nodes.end();
@@ -276,7 +292,7 @@ void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest request, Ro
 
 void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   Waiting& waiting = requests_.at(id);
-  if (const auto refusal = RoomObjection(ring_, options_.Room(), request.command))
+  if (const auto refusal = RoomObjection(ring_, ShortageOf(request), request.command))
     return Finish(id, *refusal);
   if (api::CanChangeData(request.command) && FollowStall(now)) {
     return Finish(id, api::StallRefusal(ring_.topology().NameOf(ring_.self()),
@@ -293,6 +309,7 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
         api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
         request.row);
   }
+  evictor_->OnRequest(now, request);
   if (RowRequests::Suits(request.command)) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
   } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
@@ -377,8 +394,9 @@ std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waitin
 void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request) {
   Waiting& waiting = requests_.at(id);
   waiting.terms.waits_for_copies = waiting.global != nullptr;
+  const local::Shortage shortage = ShortageOf(request);
   const auto refusal = ordered_.Start(now, id, std::move(request), waiting.begin_by,
-                                      waiting.deadline, std::move(waiting.terms));
+                                      waiting.deadline, std::move(waiting.terms), shortage);
   if (refusal) Finish(id, *refusal);
 }
 
@@ -445,18 +463,21 @@ void ClientService::OnForwardRefused(Moment now, ProcessId from,
 void ClientService::FollowView(Moment now) {
   counter_.FollowView(now);
   homes_.FollowView();
+  evictor_->FollowView();
   forwarder_.FollowView(now);
   EndForwarded(now);
 }
 
 void ClientService::Tick(Moment now) {
-  forwarder_.choice().SetOwnRoom(options_.Room() == DiskRoom::kPlenty);
+  if (liveness_.HealthOf(Self()).is_disk_slow)
+    ordering_.GiveUpParked([&](crdt::PartitionKey key) { return !IsSequencerOf(now, key); });
   FollowStall(now);
   LookAgain(now);
   changes_.Tick(now);
   majorities_.Tick(now);
   counter_.Tick(now);
   homes_.Tick(now);
+  evictor_->Tick(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -464,7 +485,8 @@ void ClientService::Tick(Moment now) {
 Instant ClientService::NextDeadline() const {
   if (!is_settled_) return Instant{};
   return std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
-                   majorities_.NextDeadline(), counter_.NextDeadline(), homes_.NextDeadline()});
+                   majorities_.NextDeadline(), counter_.NextDeadline(), homes_.NextDeadline(),
+                   evictor_->NextDeadline()});
 }
 
 Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
@@ -501,7 +523,7 @@ void ClientService::Settle(Moment now) {
 }
 
 void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
-  if (homes_.EndStep(now, outcome)) return;
+  if (homes_.EndStep(now, outcome) || evictor_->OnOutcome(now, outcome)) return;
   const std::uint64_t id = outcome.ticket.value;
   api::ClientAnswer answer = ordered_.End(outcome);
   const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);
@@ -642,6 +664,7 @@ void ClientService::Describe(Moment now, api::Report& report) const {
   report.Show({"requests_waiting"}, waiting());
   report.Gauge("requests_waiting", "Requests not answered yet.", waiting());
   homes_.Describe(now, report);
+  evictor_->Describe(report);
 }
 
 }  // namespace meridian::node

@@ -50,6 +50,8 @@
 
 namespace meridian::node {
 
+class Evictor;
+
 class ClientService final : public local::Part {
  public:
   // All outlive this.
@@ -106,6 +108,7 @@ class ClientService final : public local::Part {
 
   // Of the requests that this node coordinates.
   const HotKeys& hot_keys() const { return hot_keys_; }
+  std::uint64_t evicted_keys() const;
   // Requests not answered yet.
   std::size_t waiting() const { return requests_.size() - homes_.blocked() + counter_.waiting(); }
   bool IsIdle() const { return waiting() == 0 && homes_.IsIdle(); }
@@ -190,6 +193,10 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> ObjectionTo(const Origin& origin,
                                                const api::KeyCommand& command) const;
 
+  local::Shortage ShortageOf(const KeyRequest& request) const {
+    return ShortageFor(request, {options_.Room(ring_), Self()}, liveness_);
+  }
+  bool IsSequencerOf(Moment now, crdt::PartitionKey partition) const;
   NodeId Self() const { return {ring_.self().number}; }
 
   const RingNodeOptions& options_;
@@ -204,7 +211,9 @@ class ClientService final : public local::Part {
   Tickets tickets_;
   RowRequests rows_{ring_, coordinator_, tickets_};
   HomeService homes_;
-  OrderedRequests ordered_{options_, ring_, ordering_, homes_.logs(), homes_.journals(), signer_};
+  OrderedRequests ordered_{options_, ring_, ordering_, homes_, signer_};
+  // It is behind a pointer, so that the users of a node need not compile its header.
+  const std::unique_ptr<Evictor> evictor_;
   PagedRequests paged_;
   KeyLister lister_;
   KeyCounter counter_{coordinator_.replica(), liveness_, tickets_};

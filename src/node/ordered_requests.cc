@@ -6,6 +6,7 @@
 #include "api/home_backup.h"
 #include "node/home_backups/row_journals.h"
 #include "node/homes/home_order.h"
+#include "node/homes/home_service.h"
 #include "node/standbys/home_logs.h"
 #include "node/transactions/transaction.h"
 
@@ -13,14 +14,15 @@ namespace meridian::node {
 
 std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_t id,
                                                         KeyRequest request, Instant begin_by,
-                                                        Instant deadline, local::OrderTerms terms) {
+                                                        Instant deadline, local::OrderTerms terms,
+                                                        local::Shortage shortage) {
   auto* const transact = std::get_if<api::Transact>(&std::get<api::WriteCommand>(request.command));
   if (transact != nullptr && !options_.interpreter) {
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
   }
-  if (auto refusal = home_logs_.ObjectionTo(request.partition)) return refusal;
+  if (auto refusal = homes_.logs().ObjectionTo(request.partition)) return refusal;
   local::BatchOrder order = transact != nullptr
-                                ? OrderOfStep(now, std::move(*transact), request.row)
+                                ? OrderOfStep(now, std::move(*transact), request.row, shortage)
                                 : OrderOfWrite(now, id, std::move(request));
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;
@@ -31,14 +33,16 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
 }
 
 local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact step,
-                                               const crdt::RowKey& key) {
+                                               const crdt::RowKey& key, local::Shortage shortage) {
   if (step.ticket.empty())
-    return OrderOf(std::move(step), key, ring_, options_, ordering_.minter());
+    return OrderOf(std::move(step), key, ring_, options_, ordering_.minter(), shortage);
   step.key = key.key;
   const bool reads_backup = api::IsHomeBackupStep(step) && !step.writes;
-  return OrderOfHomeStep(std::move(step), *ring_.topology().FindNamespace(key.space), ring_,
-                         options_, home_logs_.MemberFor(now, key.placement),
-                         reads_backup ? row_journals_.Open(now.monotonic, key.placement) : nullptr);
+  return OrderOfHomeStep(
+      std::move(step), *ring_.topology().FindNamespace(key.space), ring_, options_,
+      {homes_.logs().MemberFor(now, key.placement),
+       reads_backup ? homes_.journals().Open(now.monotonic, key.placement) : nullptr,
+       homes_.awaited(), shortage});
 }
 
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {

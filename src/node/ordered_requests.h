@@ -14,38 +14,31 @@
 
 namespace meridian::node {
 
-class HomeLogs;
-class RowJournals;
+class HomeService;
 
 class OrderedRequests {
  public:
   // All of these must outlive this object.
   OrderedRequests(const RingNodeOptions& options, const topology::Ring& ring,
-                  local::Ordering& ordering, HomeLogs& home_logs, RowJournals& row_journals,
-                  const Signer& signer)
-      : options_(options),
-        ring_(ring),
-        ordering_(ordering),
-        home_logs_(home_logs),
-        row_journals_(row_journals),
-        signer_(signer) {}
+                  local::Ordering& ordering, HomeService& homes, const Signer& signer)
+      : options_(options), ring_(ring), ordering_(ordering), homes_(homes), signer_(signer) {}
 
   // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
   std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest request,
                                          Instant begin_by, Instant deadline,
-                                         local::OrderTerms terms);
+                                         local::OrderTerms terms, local::Shortage shortage);
   // Call this once for each outcome. It may move the result out.
   api::ClientAnswer End(local::BatchOutcome& outcome);
 
  private:
-  local::BatchOrder OrderOfStep(Moment now, api::Transact step, const crdt::RowKey& key);
+  local::BatchOrder OrderOfStep(Moment now, api::Transact step, const crdt::RowKey& key,
+                                local::Shortage shortage);
   local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request);
 
   const RingNodeOptions& options_;
   const topology::Ring& ring_;
   local::Ordering& ordering_;
-  HomeLogs& home_logs_;
-  RowJournals& row_journals_;
+  HomeService& homes_;
   const Signer& signer_;
   std::map<std::uint64_t, ConditionalWrite> conditional_;  // These are keyed by request id.
 };

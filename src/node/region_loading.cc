@@ -58,6 +58,7 @@ void RegionLoading::Hold(const std::string& why) {
 }
 
 void RegionLoading::Start(Moment now, bool has_mark) {
+  started_at_ = now.monotonic;
   doubt_ = stored_ = static_cast<Doubt>(StoredNumber(turn_, kDoubtKey));
   const std::uint64_t birth = StoredNumber(turn_, kBirthKey);
   const bool is_copy = birth != 0 && options_.disk_birth != 0 && birth != options_.disk_birth;
@@ -318,9 +319,11 @@ Instant RegionLoading::NextDeadline() const {
   return HasWork() || !loading_peers_.empty() ? next_step_ : kNever;
 }
 
-void RegionLoading::Describe(Moment, api::Report& report) const {
+void RegionLoading::Describe(Moment now, api::Report& report) const {
   report.Show({"loading"}, IsLoading());
   if (IsLoading()) report.Show({"why_loading"}, why_);
+  if (IsLoading() && now.monotonic - started_at_ >= api::kProblemAfter)
+    report.Problem("loading", ring_.region().name + " refuses Redis commands: " + why_);
   report.Gauge("loading",
                "1 while ordered requests are refused after a start on an empty or restored disk.",
                IsLoading() ? 1 : 0);

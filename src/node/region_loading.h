@@ -128,6 +128,7 @@ class RegionLoading final : public local::Part {
   std::map<NodeId, Instant> loading_peers_;  // This is when each last said so.
   std::string why_;
   std::vector<RequestTag> forcing_;
+  Instant started_at_{};
   Instant awaits_until_{};
   Instant forcing_until_{};
   Instant next_step_{};

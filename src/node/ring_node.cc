@@ -28,6 +28,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       turn_(options_.self, disk),
       view_change_(ring_, turn_, log, options_.view_change),
       detector_(ring_, turn_, liveness_, options_.failure_detector),
+      health_(turn_, log, options_.cpu_clock),
       replica_(ring_, turn_, options_.verifying, options_.row_cache_bytes),
       hints_(ring_, turn_, options_.hints),
       disk_check_(ring_, turn_, replica_, options_.disk_check, options_.chance),
@@ -113,7 +114,7 @@ void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingA
 
 void RingNode::SettleLoading() {
   if (!loading_.HasWork()) return;
-  const bool has_room = options_.Room() != DiskRoom::kNone;
+  const bool has_room = options_.Room(ring_) != DiskRoom::kNone;
   if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room)) disk_check_.LookAtOwnDots();
 }
 
@@ -166,7 +167,7 @@ void RingNode::Leave(Moment now) {
   if (!is_open_) return;
   detector_.Leave(now);
   clients_.Leave();
-  if (options_.Room() != DiskRoom::kNone) replica_.log().Checkpoint();
+  if (options_.Room(ring_) != DiskRoom::kNone) replica_.log().Checkpoint();
 }
 
 void RingNode::Receive(Moment now, Message message) {
@@ -185,7 +186,7 @@ void RingNode::Receive(Moment now, Message message) {
   Decode(now, std::move(message));
 }
 
-void RingNode::Decode(Moment now, Message message) {
+void RingNode::Decode(Moment now, Message message, local::Addressee addressee) {
   Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
   if (!decoded) {
     ++corrupt_messages_;
@@ -196,17 +197,21 @@ void RingNode::Decode(Moment now, Message message) {
   const std::size_t bytes = std::exchange(message.body, {}).size();
   if (auto* const bundle = std::get_if<local::Bundle>(&*decoded)) {
     for (Bytes& body : bundle->bodies) {
-      Decode(now, {message.from, message.to, std::move(body), message.view, message.speaks});
+      Decode(now, {message.from, message.to, std::move(body), message.view, message.speaks},
+             bundle->addressee);
     }
     return;
   }
+  const bool is_stale = !addressee.empty() && addressee.incarnation != detector_.own().incarnation;
+  if (is_stale && IsOnlyForAddressee(ring_, *decoded)) return;
   Take(now, {{std::move(message), *std::move(decoded), now.monotonic}, {}, bytes});
 }
 
 // A message that was parked is judged anew, as if the network had delayed it.
 void RingNode::Take(Moment now, ParkedWork<Arrival>::Item arrival) {
   const local::RingMessage& message = arrival.work.message;
-  if (local::NeedsOf(message).room && options_.Room() == DiskRoom::kNone) {
+  if (local::NeedsOf(message).room &&
+      !disk_intake_.Fit(options_.Room(ring_), arrival.work.envelope.from, arrival.work.message)) {
     ++refused_for_room_;
     return;
   }
@@ -290,7 +295,9 @@ void RingNode::TellProgress(Moment now) {
   }
   if (!begun_) return;
   if (partition_handoff_.TakeKept()) bootstrap_.Follow(now);
-  view_change_.SetAbstains(bootstrap_.LacksOwn());
+  health_.SetUnfilled(bootstrap_.LacksOwn());
+  detector_.SetHealth(health());
+  view_change_.SetAbstains(health().is_unfilled);
   const bool has_hints = !ring_.HasSelf() && hints_.total().rows() != 0;  // it may not be stopped
   const bool is_filled =
       bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() && ordering_.learner().HasLearned();
@@ -359,11 +366,11 @@ void RingNode::TellOfPeers() {
   }
 }
 
-void RingNode::TellOfStarvation() {
-  if (!detector_.SetStarved(starvation_.is_starved())) return;
-  if (!starvation_.is_starved()) return log_.Write(Severity::kInfo, "has enough CPU time again");
-  log_.Write(Severity::kWarning,
-             "is short of CPU time, and leaves its partitions to other sequencers");
+void RingNode::FollowHealth(Moment now) {
+  health_.Look(now, options_.Room(ring_));
+  detector_.SetHealth(health());
+  replica_.SetRoom(health().room);
+  hints_.SetDiskFull(health().room != DiskRoom::kPlenty);
 }
 
 void RingNode::Tick(Moment now) {
@@ -374,20 +381,16 @@ void RingNode::Tick(Moment now) {
     turn_.prefetches().AllowBlocking();
     Open(now);
   }
-  const DiskRoom room = options_.Room();
   detector_.SetLoad(clients_.waiting());
-  detector_.SetRoom(room);
-  replica_.SetReadOnly(room == DiskRoom::kNone);
-  hints_.SetDiskFull(room != DiskRoom::kPlenty);
+  FollowHealth(now);
   for (local::Part* const part : parts_) {
     part->Tick(now);
     BeginWhenJudged(now);  // the disk check is the first of them: the others go on with its verdict
   }
   TellProgress(now);
-  TellOfStarvation();
   if (now.monotonic >= next_checkpoint_) {
     next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
-    if (room != DiskRoom::kNone) {
+    if (!replica_.IsReadOnly()) {
       replica_.log().Checkpoint(checkpoint_part_, kCheckpointParts);
       checkpoint_part_ = (checkpoint_part_ + 1) % kCheckpointParts;
     }
@@ -397,7 +400,8 @@ void RingNode::Tick(Moment now) {
 Instant RingNode::NextDeadline() const {
   if (upgrade_.IsHeld()) return upgrade_.NextDeadline();
   if (!is_open_) return now_.monotonic;
-  Instant next = std::min({next_checkpoint_, sync_by_, replica_.open_votes().NextDeadline()});
+  Instant next = std::min(
+      {next_checkpoint_, sync_by_, health_.NextDeadline(), replica_.open_votes().NextDeadline()});
   for (const local::Part* const part : parts_) next = std::min(next, part->NextDeadline());
   return next;
 }
@@ -415,6 +419,8 @@ void RingNode::EndTurn() {
   replica_server_.SendAcks();
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   if (bootstrap_.TakeFilled(now_)) log_.Write(Severity::kInfo, Summary(receiver_.Progress(now_)));
+  for (std::string& detail : clients_.homes().logs().TakeFailovers())
+    admin_log_.Note(now_, {"home failover", std::move(detail)});
   admin_log_.Flush();
   const Turn::LazyWrites lazy(turn_);  // These follow from rows, and are as urgent as those.
   replica_.summaries().Flush();
@@ -430,6 +436,7 @@ Output RingNode::TakeOutput() {
   sync_by_ =
       turn_.HasDeferredSync() ? std::min(sync_by_, now_.monotonic + kLazyWritesWait) : kNever;
   if (ring_.Supports(Capability::kBundles)) local::BundleByPeer(output.messages);
+  AddressRows(ring_, liveness_, output.messages);
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =
       std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {

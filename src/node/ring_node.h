@@ -28,6 +28,7 @@
 #include "local/hints/hint_store.h"
 #include "local/hints/hinted_handoff.h"
 #include "local/membership/failure_detector.h"
+#include "local/membership/health_watch.h"
 #include "local/membership/liveness.h"
 #include "local/membership/view_change.h"
 #include "local/messages/request_deadline.h"
@@ -48,6 +49,7 @@
 #include "node/backup_service.h"
 #include "node/broadcasts.h"
 #include "node/client_service.h"
+#include "node/message_intake.h"
 #include "node/region_loading.h"
 #include "node/request_meter.h"
 #include "node/requests/machine_options.h"
@@ -77,8 +79,9 @@ class RingNode final : public Machine {
 
   const local::Replica& replica() const { return replica_; }
   const local::Liveness& liveness() const { return liveness_; }
+  const Health& health() const { return health_.health(); }
+  std::uint64_t evicted_keys() const { return clients_.evicted_keys(); }
   // Writes kept here for primaries that could not be had.
-  bool is_starved() const { return starvation_.is_starved(); }
   std::uint64_t hint_count() const { return hints_.total().rows(); }
   const local::TypeSweeper& type_sweeper() const { return type_sweeper_; }
   const local::TimerSweeper& timer_sweeper() const { return timer_sweeper_; }
@@ -102,7 +105,7 @@ class RingNode final : public Machine {
     Instant at;
   };
 
-  void Decode(Moment now, Message message);
+  void Decode(Moment now, Message message, local::Addressee addressee = {});
   // These two do the work, or park it until what it reads is in memory and decided.
   void Take(Moment now, ParkedWork<Arrival>::Item arrival);
   void Take(ParkedWork<BackupRead>::Item request);
@@ -148,7 +151,7 @@ class RingNode final : public Machine {
   void DescribeSelf(api::Report& report) const;
   void DescribePrefetches(api::Report& report) const;
   void TellOfPeers();
-  void TellOfStarvation();
+  void FollowHealth(Moment now);
 
   RingNodeOptions options_;
   topology::Ring ring_;
@@ -156,7 +159,7 @@ class RingNode final : public Machine {
   local::ViewChange view_change_;
   local::Liveness liveness_;
   local::FailureDetector detector_;
-  local::StarvationWatch starvation_{options_.cpu_clock};
+  local::HealthWatch health_;
   local::Replica replica_;
   local::HintStore hints_;
   local::DiskCheck disk_check_;
@@ -204,24 +207,41 @@ class RingNode final : public Machine {
   RegionReadiness region_readiness_;
   local::AdminLog admin_log_;
   // Each event goes through them in this order: what is held here, then who serves from it.
-  const std::vector<local::Part*> parts_{&disk_check_,      &partition_handoff_,
-                                         &receiver_,        &sender_,
-                                         &bootstrap_,       &catch_up_,
-                                         &detector_,        &starvation_,
-                                         &coordinator_,     &ordering_,
-                                         &clients_,         &handoff_,
-                                         &audit_,           &view_change_,
-                                         &meter_,           &trimmer_,
-                                         &stable_cut_,      &loser_sweeper_,
-                                         &broadcasts_,      &refill_,
-                                         &budget_,          &lines_,
-                                         &type_sweeper_,    &timer_sweeper_,
-                                         &marked_counters_, &replica_.summaries(),
-                                         &replica_.keys(),  &journal_,
-                                         &backups_,         &replica_.verifier(),
-                                         &upgrade_,         &loading_,
-                                         &dead_nodes_,      &clearance_,
-                                         &admin_log_,       &replica_.minter().incarnations()};
+  const std::vector<local::Part*> parts_{&disk_check_,
+                                         &partition_handoff_,
+                                         &receiver_,
+                                         &sender_,
+                                         &bootstrap_,
+                                         &catch_up_,
+                                         &detector_,
+                                         &coordinator_,
+                                         &ordering_,
+                                         &clients_,
+                                         &handoff_,
+                                         &audit_,
+                                         &view_change_,
+                                         &meter_,
+                                         &trimmer_,
+                                         &stable_cut_,
+                                         &loser_sweeper_,
+                                         &broadcasts_,
+                                         &refill_,
+                                         &budget_,
+                                         &lines_,
+                                         &type_sweeper_,
+                                         &timer_sweeper_,
+                                         &marked_counters_,
+                                         &replica_.summaries(),
+                                         &replica_.keys(),
+                                         &journal_,
+                                         &backups_,
+                                         &replica_.verifier(),
+                                         &upgrade_,
+                                         &loading_,
+                                         &dead_nodes_,
+                                         &clearance_,
+                                         &admin_log_,
+                                         &replica_.minter().incarnations()};
   Log& log_;
   Moment now_;            // of the latest event
   bool is_open_ = false;  // The disk is not touched before.
@@ -231,6 +251,7 @@ class RingNode final : public Machine {
   Instant sync_by_ = kNever;  // Then lazy writes are synced, if nothing else has done that.
   std::size_t checkpoint_part_ = 0;
   local::DeadlineTracker ages_;
+  DiskIntake disk_intake_{ring_, liveness_};
   // Messages may be reordered anyway, so each has a lane of its own.
   ParkedWork<Arrival> parked_messages_;
   ParkedWork<BackupRead> parked_backups_;

@@ -5,6 +5,7 @@
 #include "api/evidence.h"
 #include "api/request_rules.h"
 #include "base/overloaded.h"
+#include "local/membership/shortage.h"
 #include "node/ring_node.h"
 #include "node/standbys/home_logs.h"
 #include "node/status/audit_status.h"
@@ -78,7 +79,8 @@ api::ClientAnswer RingNode::ServesAnswer() const {
 
 api::ClientAnswer RingNode::RegionAnswer(std::optional<std::uint64_t> max_lag_ms) const {
   const std::size_t lacking = PartitionsWithoutQuorum(now_, ring_, replica_, detector_);
-  api::ClientAnswer answer = region_readiness_.Answer(now_, ring_, lacking, max_lag_ms);
+  api::ClientAnswer answer = region_readiness_.Answer(now_, ring_, lacking, max_lag_ms,
+                                                      local::CountWithoutRoom(ring_, liveness_));
   return answer.status == api::Status::kOk && loading_.IsLoading() ? loading_.Refusal() : answer;
 }
 
@@ -104,7 +106,7 @@ auto RingNode::ForVerdicts(RequestTag tag) {
         reply([&] { return RegionAnswer(m.max_lag_ms); });
       },
       [=, this](const api::GetNodeReadiness&) {
-        reply([&] { return NodeReadyAnswer(now_, ring_, replica_, detector_, options_.Room()); });
+        reply([&] { return NodeReadyAnswer(now_, ring_, replica_, detector_); });
       },
       [=](const api::GetEvidence&) { reply(evidence); },
       [=, this](const api::AdmitClients&) {

@@ -115,6 +115,9 @@ void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder
   news.p99 = meter_.RecentP99(now.monotonic);
   news.refills = refill_.Report(now);
   feed_.OnOrder(now, gateway, order, news);
+  // A gateway takes a node for healthy unless it has heard otherwise lately.
+  if (health().fitness() > Fitness::kSlow && ring_.Supports(Capability::kHealthNotices))
+    turn_.Send(gateway, Pack(local::LiveGossip{false, {detector_.own()}, true}));
 }
 
 auto RingNode::ForLiveness(Moment now, NodeId from) {

@@ -18,13 +18,17 @@ api::Report RingNode::Describe() const {
   report.Gauge("backed_up", "1 if the region is known to have a good backup.", age ? 1 : 0);
   if (age)
     report.Seconds("backup_age_seconds", "Time since the region's last good backup ended.", *age);
+  report.Show({"problems"}, api::Report::Section{});
+  health_.Describe(now_, ring_.topology().NameOf(ring_.self()), report);
   for (const local::Part* const part : parts_) part->Describe(now_, report);
+  report.Gauge("problems", "How many problems this node reports to `meridian status`.",
+               report.problems());
   return report;
 }
 
 void RingNode::DescribeSelf(api::Report& report) const {
   const bool is_ready = replica_.HasStarted();
-  const DiskRoom room = options_.Room();
+  const DiskRoom room = options_.Room(ring_);
   const std::uint64_t dangling =
       catch_up_.counters().dangling + feed_.dangling() + sender_.dangling();
   std::uint64_t dots = 0;
@@ -55,8 +59,8 @@ void RingNode::DescribeSelf(api::Report& report) const {
   report.Gauge("serves", "1 when requests at local_quorum would succeed here: what /ready says.",
                serves.status == api::Status::kOk ? 1 : 0);
   report.Gauge("disk_room",
-               "0 plenty, 1 low: new values of clients are refused, 2 none: nothing is written.",
-               static_cast<std::uint64_t>(room));
+               "0 plenty, 1 low: new values of clients are refused, 2 none: so are copies.",
+               LevelOf(room));
   const DiskSpace space = options_.Space();
   if (space.all_bytes != 0) {
     report.Show({"disk", "free_bytes"}, space.free_bytes);

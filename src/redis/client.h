@@ -35,6 +35,7 @@ struct Database {
   bool is_home = false;
   bool publishes_everywhere = false;  // Its messages reach other regions.
   std::string keyspace_events{};
+  std::uint64_t evict_above = 0;  // This is the size of its placement, if that is a cache.
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.
@@ -115,6 +116,7 @@ struct Surroundings {
   std::function<bool()> is_cluster;
   // Why the region is loading (api/loading.h), or an empty string while it serves.
   std::function<std::string()> why_loading;
+  std::function<std::uint64_t()> evicted_keys;  // This node has evicted so many.
   // Called before each command that may write. If it returns a reason, the connection ends with it.
   std::function<std::string_view(const Client&)> why_read_only;
   // These two must not be empty. `refer` returns whom a Sentinel client is told, or null.

@@ -61,6 +61,11 @@ InfoLines ClientsSection(const Call& call) {
   return lines;
 }
 
+// Job queues refuse a server that may evict, so only the databases of a cache say that it does.
+const char* EvictionPolicyOf(const Database& database) {
+  return database.evict_above == 0 ? "noeviction" : "allkeys-lru";
+}
+
 // The memory budget is no `maxmemory`: caches fill it, and it does not limit the data.
 InfoLines MemorySection(const Call& call) {
   const Activity* const activity = call.around->activity;
@@ -74,8 +79,8 @@ InfoLines MemorySection(const Call& call) {
   add("used_memory", use.resident_bytes);
   add("used_memory_rss", use.resident_bytes);
   add("used_memory_peak", use.peak_resident_bytes);
-  lines.emplace_back("maxmemory", "0");
-  lines.emplace_back("maxmemory_policy", "noeviction");
+  lines.emplace_back("maxmemory", std::to_string(call.database.evict_above));
+  lines.emplace_back("maxmemory_policy", EvictionPolicyOf(call.database));
   return lines;
 }
 
@@ -97,7 +102,8 @@ InfoLines StatsSection(const Call& call) {
           {"total_net_input_bytes", std::to_string(traffic.input_bytes)},
           {"total_net_output_bytes", std::to_string(traffic.output_bytes)},
           {"rejected_connections", std::to_string(traffic.rejected_connections)},
-          {"evicted_keys", "0"}};
+          {"evicted_keys",
+           std::to_string(call.around->evicted_keys ? call.around->evicted_keys() : 0)}};
 }
 
 InfoLines ReplicationSection(const Call&) {
@@ -194,8 +200,8 @@ InfoLines Settings(const Call& call) {
   const Surroundings& around = *call.around;
   InfoLines settings = {{"appendonly", "no"},
                         {"databases", std::to_string(around.databases().size())},
-                        {"maxmemory", "0"},
-                        {"maxmemory-policy", "noeviction"},
+                        {"maxmemory", std::to_string(call.database.evict_above)},
+                        {"maxmemory-policy", EvictionPolicyOf(call.database)},
                         {"notify-keyspace-events", call.database.keyspace_events},
                         {"port", std::to_string(around.port)},
                         {"replica-read-only", "yes"},

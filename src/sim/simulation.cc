@@ -37,6 +37,7 @@
 #include "sim/faults/upgrade_plan.h"
 #include "sim/homes/home_trial.h"
 #include "sim/order_workload.h"
+#include "sim/outages/outage_run.h"
 #include "sim/pair_workload.h"
 #include "sim/rebuild_run.h"
 #include "sim/redis_workload.h"
@@ -547,6 +548,7 @@ class Run {
 
 RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
   if (options.failovers || options.plant == Plant::kTearEntries) return RunFailovers(seed, options);
+  if (options.outages || IsOfOutages(options.plant)) return RunOutages(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }
 

@@ -36,6 +36,9 @@ struct RunOptions {
   // A home has standbys, and its region is cut off, wiped or left, in a run of its own kind
   // (failover_run.h).
   bool failovers = false;
+  // Disks fill or hang for long, and status is judged, in a run of its own kind
+  // (outages/outage_run.h).
+  bool outages = false;
   // Another number keeps the seed's topology and faults, and draws other delays and losses.
   std::uint64_t variation = 0;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work

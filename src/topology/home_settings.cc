@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t kRegionsOfAHomeMax = 3;
 constexpr const char* kEventsSetting = "notify_keyspace_events";
-// Nothing is evicted and there are no modules, so `e` and `d` are accepted and never happen.
+// A home evicts nothing and there are no modules, so `e` and `d` are accepted and never happen.
 constexpr const char* kEventLetters = "KEAg$lshztxned";
 
 void ReadKeyspaceEvents(YamlMap& map, bool is_in_home, Namespace& space) {

@@ -164,6 +164,7 @@ Topology WithoutFormat3(Topology topology) {
     placement.restricted = false;
     placement.home = {};
     placement.survives = {};
+    placement.evict_above = 0;
     placement.file_id = {};
     placement.replicas = placement.Staying();
     placement.leaving = {};

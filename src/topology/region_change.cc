@@ -69,13 +69,34 @@ void PutOn(const std::string& host, Node& node) {
   for (Address* address : AddressesOf(node)) PutOn(host, *address);
 }
 
-// Gateways stand beside the first nodes.
 void PutOn(const std::string& host, Gateway& gateway) {
   for (Address* address : {&gateway.http, &gateway.ring, &gateway.wan}) PutOn(host, *address);
 }
 
 Failure Invalid(std::string why) {
   return Fail(ErrorCode::kInvalidArgument, std::move(why));
+}
+
+// Gateways without hosts of their own stand beside the first nodes.
+Result<Done> PutOnHosts(const NewRegion& wanted, Region& region) {
+  const std::vector<std::string>& hosts = wanted.hosts;
+  const std::size_t nodes = region.nodes.size();
+  if (hosts.empty()) return Done{};
+  if (hosts.size() != nodes && hosts.size() != nodes + region.gateways.size()) {
+    return Invalid(wanted.like + " has " + std::to_string(nodes) +
+                   " nodes; give as many hosts, not " + std::to_string(hosts.size()) +
+                   ". A host for each gateway may follow");
+  }
+  for (std::size_t i = 0; i < nodes; ++i) PutOn(hosts[i], region.nodes[i]);
+  for (std::size_t i = 0; i < region.gateways.size(); ++i)
+    PutOn(hosts[(nodes + i) % hosts.size()], region.gateways[i]);
+  Taken taken;
+  for (const Address* address : AddressesOf(region)) {
+    if (taken.emplace(address->host, address->port).second) continue;
+    return Invalid("two processes would share port " + std::to_string(address->port) + " of " +
+                   address->host + "; give each node a host of its own, and then each gateway");
+  }
+  return Done{};
 }
 
 }  // namespace
@@ -87,10 +108,6 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   if (!IsName(wanted.name)) return Invalid('"' + wanted.name + "\" cannot be the name of a region");
   if (present.FindRegion(wanted.name) != nullptr) {
     return Invalid("there is a region \"" + wanted.name + "\" already; names are not used again");
-  }
-  if (!wanted.hosts.empty() && wanted.hosts.size() != like->nodes.size()) {
-    return Invalid(wanted.like + " has " + std::to_string(like->nodes.size()) +
-                   " nodes; give as many hosts, not " + std::to_string(wanted.hosts.size()));
   }
   const Region* const source = present.FindRegion(wanted.from);
   if (!wanted.from.empty() && (source == nullptr || !Topology::Serves(*source))) {
@@ -105,13 +122,12 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   for (std::size_t i = 0; i < region.nodes.size(); ++i) {
     region.nodes[i].id = {static_cast<std::uint32_t>(i + 1)};
     region.nodes[i].name = region.name + '-' + std::to_string(i + 1);
-    if (!wanted.hosts.empty()) PutOn(wanted.hosts[i], region.nodes[i]);
   }
   for (std::size_t i = 0; i < region.gateways.size(); ++i) {
     region.gateways[i].id = static_cast<std::uint32_t>(i + 1);
     region.gateways[i].name = region.name + "-gw-" + std::to_string(i + 1);
-    if (!wanted.hosts.empty()) PutOn(wanted.hosts[i % wanted.hosts.size()], region.gateways[i]);
   }
+  if (const Result<Done> put = PutOnHosts(wanted, region); !put) return put.failure();
   if (!GiveFreePorts(TakenBy(present), region)) return Invalid("the hosts have no ports left");
   Topology next = present;
   ++next.epoch.value;

@@ -106,7 +106,11 @@ Link Topology::LinkBetween(RegionId one, RegionId other) const {
   return found == links.end() ? Link{one, other} : *found;
 }
 
-bool Topology::UsesFormat5() const {
+bool Topology::HasCaches() const {
+  return std::ranges::any_of(placements, &Placement::IsCache);
+}
+
+bool Topology::HasLinkSettings() const {
   return !links.empty() || std::ranges::any_of(regions, [](const Region& region) {
     return region.filled_from != RegionId{};
   });

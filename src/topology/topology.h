@@ -143,12 +143,15 @@ struct Placement {
   std::vector<RegionId> released = {};  // Former holders that must erase their rows, ascending.
 
   Survives survives = Survives::kUnset;
+  // Unless this is 0, the oldest keys are deleted to keep one copy near so many live bytes.
+  std::uint64_t evict_above = 0;
 
   // Whether clients may read and write it in that region.
   bool IsServedIn(RegionId region) const { return region != leaving && replicas.contains(region); }
   // `replicas` as a file gives them: without the region that is leaving.
   std::map<RegionId, std::uint32_t> Staying() const;
   bool HasReleased(RegionId region) const;
+  bool IsCache() const { return evict_above != 0; }
   bool IsHome() const { return home != RegionId{}; }
   // Then each region has a private copy, whose rows are never merged with another's.
   bool HasLog() const { return survives != Survives::kUnset; }
@@ -293,31 +296,37 @@ struct Topology {
   // Whether release 0.3 could not read it.
   bool UsesFormat4() const;
   // Whether it has fields that came with release 0.5.
-  bool UsesFormat5() const;
+  bool UsesFormat5() const { return HasLinkSettings() || HasCaches(); }
+  bool HasLinkSettings() const;
+  bool HasCaches() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(system, epoch);
     constexpr unsigned kOfFormat4 = 1U << 8;
-    constexpr unsigned kOfFormat5 = 1U << 9;
-    unsigned bits =
-        partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) + (UsesFormat5() ? kOfFormat5 : 0U);
+    constexpr unsigned kOfLinks = 1U << 9;
+    constexpr unsigned kOfCaches = 1U << 10;
+    unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) +
+                    (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfFormat5, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfCaches, "too many partitions");
     if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
-    if ((bits & kOfFormat5) != 0) SerializeFormat5(archive);
+    if ((bits & kOfLinks) != 0) SerializeLinks(archive);
+    if ((bits & kOfCaches) == 0) return;
+    for (Placement& placement : placements) archive(placement.evict_above);
+    codec::Require(HasCaches(), "a mark without fields");
   }
 
  private:
   template <class Archive>
-  void SerializeFormat5(Archive& archive) {
+  void SerializeLinks(Archive& archive) {
     for (Region& region : regions) archive(region.filled_from);
     archive(links);
-    codec::Require(UsesFormat5(), "a mark without fields");
+    codec::Require(HasLinkSettings(), "a mark without fields");
   }
   template <class Archive>
   void SerializeFormat4(Archive& archive) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "topology/cache_settings.h"
 #include "topology/databases.h"
 #include "topology/links.h"
 
@@ -182,8 +183,9 @@ void CompareSurvival(const Placement& was, const Placement& is, TopologyPlan& pl
   if (!is.HasLog()) {
     plan.refusals.push_back(home + " has a log, which says where it is; keep `survives: node`");
   } else if (!was.HasLog()) {
-    plan.notes.push_back(home + " begins a log: its commands wait until each of its regions has " +
-                         "this epoch, so all of them must be running");
+    plan.notes.push_back(home +
+                         " begins a log: its commands wait for a moment, or before format 5 " +
+                         "until each of its regions has this epoch");
   } else if (is.survives == Survives::kNode) {
     plan.risks.push_back(home + " no longer waits for a second region: with its own it can lose " +
                          "answered writes, and it no longer fails over by itself");
@@ -374,6 +376,7 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
           return CompareVacant(present, next, was, is, plan);
         CompareRestriction(was, is, plan);
         CompareHomes(was, is, plan);
+        CompareEviction(was, is, plan);
         if (was.Staying() == is.Staying()) return;
         plan.changes.push_back("placement " + is.name + " has a different replication factor");
         CompareHolders(present, next, was, is, plan);

@@ -8,6 +8,7 @@
 #include "base/name.h"
 #include "base/printable.h"
 #include "base/utf8.h"
+#include "topology/cache_settings.h"
 #include "topology/database_range.h"
 #include "topology/databases.h"
 #include "topology/home_settings.h"
@@ -279,6 +280,7 @@ class Reader {
     }
     placement.restricted = map.Choice("restricted", {"false", "true"}, 0) == 1;
     ReadHome(map, topology_, placement);
+    ReadEvictAbove(map, placement);
     map.Finish();
     topology_.placements.push_back(std::move(placement));
   }
@@ -359,6 +361,7 @@ class Reader {
         static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
     space.linearizable = map.Choice("linearizable", {"false", "true"}, is_in_home ? 1 : 0) == 1;
     ReadSettingsOfHome(map, is_in_home ? &*found : nullptr, space);
+    if (found != topology_.placements.end()) CheckSpaceOfCache(map, *found, space);
     space.allow_flush = map.Choice("allow_flush", {"false", "true"}, is_range ? 1 : 0) == 1;
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "topology/cache_settings.h"
 #include "topology/links.h"
 
 namespace meridian::topology {
@@ -124,6 +125,7 @@ std::string PlacementText(const Topology& topology, const Placement& placement) 
          (!placement.HasLog()                       ? ""
           : placement.survives == Survives::kRegion ? ", survives: region"
                                                     : ", survives: node") +
+         (placement.IsCache() ? ", evict_above: " + CacheSizeText(placement.evict_above) : "") +
          (placement.restricted ? ", restricted: true}\n" : "}\n");
 }
 

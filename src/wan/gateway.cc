@@ -153,6 +153,13 @@ void GatewayNode::OnHandedOver(Moment now, const local::HandedOver& word) {
   TellHandedOver(now, {word.epoch, word.placement});
 }
 
+void GatewayNode::OnLastWords(const local::LastWords& told) {
+  for (const local::LastWord& word : told.words) {
+    const auto remote = remotes_.find(word.origin);
+    if (remote != remotes_.end()) remote->second.lag().Remember(word);
+  }
+}
+
 void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
                            local::RingMessage message) {
   const NodeId node{from.number};
@@ -194,11 +201,9 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m, false); },
           [&](const local::ReadCompleteElsewhere& m) { OnReadElsewhere(now, from, m, true); },
           [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
-          [&](const local::LastWords& m) {
-            for (const local::LastWord& word : m.words) {
-              const auto remote = remotes_.find(word.origin);
-              if (remote != remotes_.end()) remote->second.lag().Remember(word);
-            }
+          [&](const local::LastWords& m) { OnLastWords(m); },
+          [&](const local::LiveGossip& m) {
+            if (!m.entries.empty()) ailments_[node] = {now.monotonic, m.entries.front().health};
           },
           [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, from, view, m); },
           [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },

@@ -21,6 +21,7 @@
 #include "base/ports.h"
 #include "base/turn.h"
 #include "local/admin/admin_log.h"
+#include "local/membership/liveness.h"
 #include "local/upgrade/format_gossip.h"
 #include "topology/ring.h"
 #include "wan/audit/region_audit.h"
@@ -126,6 +127,7 @@ class GatewayNode final : public Machine {
   bool IsFirst() const;
   // A region that was removed is silent, unless it is being rescued.
   bool Ships() const { return ring_.removed() == Epoch{} || life_.rescues(); }
+  void OnLastWords(const local::LastWords& told);
   void OnHandedOver(Moment now, const local::HandedOver& word);
   void OnFeed(const local::FeedRows& rows);
   void OnReport(Moment now, RegionId from, const RegionReport& report);
@@ -152,6 +154,8 @@ class GatewayNode final : public Machine {
   void AckWritten(Moment now);
   bool Hears(Moment now, NodeId node) const;
   std::size_t PartitionsWithoutQuorum(Moment now) const;
+  // Returns the nodes as far as they have told of themselves.
+  local::Liveness NodesAsHeard(Moment now) const;
   bool InvitesClients(Moment now) const;
   void TellStanding(Moment now);
   api::Evidence Testify(Moment now);
@@ -207,6 +211,7 @@ class GatewayNode final : public Machine {
   };
   std::map<RegionId, Rescue> rescues_;  // regions that were removed, by their last notice
   std::map<NodeId, Instant> heard_;  // nodes of this region; each answers the order of every beat
+  std::map<NodeId, std::pair<Instant, Health>> ailments_;  // This is what each has told, and when.
   Log& log_;
   Moment now_;
   Instant next_beat_ = kNever;

@@ -8,6 +8,7 @@
 #include "api/survey.h"
 #include "base/overloaded.h"
 #include "local/membership/quorum_health.h"
+#include "local/membership/shortage.h"
 #include "wan/audit/region_audit_status.h"
 #include "wan/gateway.h"
 #include "wan/gateway_evidence.h"
@@ -34,10 +35,28 @@ std::size_t GatewayNode::PartitionsWithoutQuorum(Moment now) const {
       ring_, ring_.Partitions(), [&](NodeId node, crdt::PartitionKey) { return Hears(now, node); });
 }
 
+local::Liveness GatewayNode::NodesAsHeard(Moment now) const {
+  local::Liveness nodes;
+  for (const NodeId node : ring_.Nodes()) {
+    if (!Hears(now, node)) nodes.Set(node, local::PeerState::kDown);
+  }
+  for (const auto& [node, told] : ailments_) {
+    if (now.monotonic - told.first < options_.beat * 3 / 2) nodes.SetHealth(node, told.second);
+  }
+  return nodes;
+}
+
+// A region without room invites nobody, so no other sends its clients away for that one.
 bool GatewayNode::InvitesClients(Moment now) const {
-  const api::ReadinessEvidence evidence{ring_.Partitions().size(), PartitionsWithoutQuorum(now),
-                                        life_.returned().holds_all && !loading_.IsLoading(now)};
-  return ring_.IsKnown() && api::JudgeReadiness(ring_, evidence).status == api::Status::kOk;
+  const local::Liveness nodes = NodesAsHeard(now);
+  const auto serves = [&](NodeId node, crdt::PartitionKey) {
+    return nodes.IsUp(node) && nodes.HealthOf(node).CountsAsReplica();
+  };
+  const api::ReadinessEvidence evidence{
+      ring_.Partitions().size(), local::CountWithoutQuorum(ring_, ring_.Partitions(), serves),
+      life_.returned().holds_all && !loading_.IsLoading(now)};
+  return ring_.IsKnown() && api::JudgeReadiness(ring_, evidence).status == api::Status::kOk &&
+         api::HasEnoughQuorums(evidence.partitions, local::CountWithoutRoom(ring_, nodes));
 }
 
 // To the other regions, and to this region's nodes.

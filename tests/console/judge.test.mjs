@@ -94,6 +94,9 @@ test("a lost quorum, a full disk, old hints and a certificate have their runbook
   const cases = [
     [{ serves: false, why_not: "2 of 3 primaries are down" }, "Some keys cannot be read in us-east.", "a-node-is-down"],
     [{ disk_room: "low" }, "The disk of us-east-1 is nearly full.", "a-disk-is-full"],
+    [{ disk_slow: true }, "The disk of us-east-1 has been slow.", "a-disk-hangs"],
+    [{ disk_slow: true, disk_hung: true, problems: { disk: "it hangs" } }, "The disk of us-east-1 hangs.", "a-disk-hangs"],
+    [{ problems: { "home jobs": "the home jobs does not answer" } }, "Commands fail in us-east.", undefined],
     [{ hints: { rows: 3, oldest_seconds: 1000, for: { "us-east-2": {} } } }, "us-east-1 has held undelivered hints for 16 min 40 s.", "hints-do-not-drain"],
     [{ keys: { end_ms: 1_700_000_000_000 + 3 * 86_400_000 } }, "A certificate of us-east-1 expires in 3 d.", "certificates-end"],
   ];

@@ -5,6 +5,7 @@
     traffic     the clients that write in every region
     runbooks    runs the runbooks' commands, and checks what they claim against the writes
     steps       the incidents and changes of a drill, and their order
+    outages     the steps with full and hung disks, and with silent names
     report      what was measured
     homes       the drill of a home with standbys
 """

@@ -15,6 +15,15 @@ A drill fails if a region is called safe while it lacks a write, if anything tha
 more than 90 s (180 s for one command), or if a write is lost whose loss was not announced. Only
 restore-all may lose a write at global_quorum. The seed fixes the choices, but not the timing.
 
+Three more steps follow on a second system, which also has a home with standbys:
+
+  full-disk     the disk of the home's sequencer is full, and then all of its region nearly are
+  hung-disk     no sync ends at the home's sequencer, and then in all of its region
+  silent-names  the home's region is lost, and lookups of its host names get no answer
+
+They fail unless `meridian status` tells of the fault, clients go on, and nothing is lost. hung-disk
+needs cc, and the other two need root. A step that lacks this is reported as not run.
+
 --homes drills a home with standbys instead, in regions that are 40 ms apart and not encrypted.
 Every region has clients of redis-py's Sentinel, with a timeout of 2 s.
 
@@ -31,9 +40,10 @@ Every region has clients of redis-py's Sentinel, with a timeout of 2 s.
 
 It listens on ports from 19100 (with --homes also from 6900) of 127.0.0.1, as root in a network
 namespace of its own. After a failure, the logs, the disks, the ledger and a record of all commands
-are kept.
+are kept, except for the disks of a system with full-disk, which are in memory.
 
-Exit status: 0 everything held, 1 something did not, 2 wrong usage or no build.
+Exit status: 0 everything held, 1 something did not, 2 wrong usage, no build, or a step that --steps
+names was not run.
 """
 
 import argparse
@@ -50,16 +60,18 @@ from tests.harness import ROOT
 from tests.harness.checks import Failure, require
 from tests.harness.programs import build, copy_programs, isolate_network
 
-from .report import LEGEND
+from .outages import OUTAGE_STEPS, OutageDrill
+from .report import LEGEND, OUTAGE_LEGEND
 from .steps import STEPS, Drill
 
 DEBIAN_PYTHON = "/usr/bin/python3"
+ALL_STEPS = STEPS + OUTAGE_STEPS
 
 
 def step_list(text: str) -> list[str]:
     steps = text.split(",")
-    if not set(steps) <= set(STEPS):
-        raise argparse.ArgumentTypeError(f"the steps are {', '.join(STEPS)}")
+    if not set(steps) <= set(ALL_STEPS):
+        raise argparse.ArgumentTypeError(f"the steps are {', '.join(ALL_STEPS)}")
     return steps
 
 
@@ -99,7 +111,9 @@ def parse_arguments() -> argparse.Namespace:
     if arguments.survives and not arguments.homes:
         parser.error("--survives needs --homes")
     arguments.seeds = arguments.destroy or arguments.seeds or 1
-    arguments.steps = ["destroy"] if arguments.destroy else arguments.steps or STEPS
+    steps = ["destroy"] if arguments.destroy else arguments.steps or ALL_STEPS
+    arguments.incidents = [step for step in steps if step in STEPS]
+    arguments.outages = [step for step in steps if step in OUTAGE_STEPS]
     return arguments
 
 
@@ -113,22 +127,29 @@ def provide_redis_py() -> None:
     require(importlib.util.find_spec("redis"), "--homes needs the Python module redis")
 
 
-def run(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> None:
+def run(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> set[str]:
+    """Returns the steps that were not run."""
     if not arguments.homes:
-        Drill(folder, binaries, arguments.nodes, seed).run(arguments.steps, arguments.plant_loss)
-        return
+        setup = binaries, arguments.nodes, seed
+        if arguments.incidents:
+            Drill(folder, *setup).run(arguments.incidents, arguments.plant_loss)
+        if not arguments.outages:
+            return set()
+        return OutageDrill(folder / "outages", *setup).run(arguments.outages, arguments.plant_loss)
     from .homes import failovers  # Only this drill needs redis-py.
 
     # A sandbox's processes would outlive the drill, unless it stops them.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     failovers.drill(folder, binaries, arguments.nodes, seed, arguments.survives or "region",
                     arguments.homes, arguments.plant_loss)
+    return set()
 
 
-def passes(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> bool:
+def passes(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace,
+           not_run: set[str]) -> bool:
     print(f"== seed {seed}", flush=True)
     try:
-        run(seed, folder, binaries, arguments)
+        not_run.update(run(seed, folder, binaries, arguments))
     except (Failure, subprocess.TimeoutExpired) as error:
         print(f"seed {seed} FAILED: {error}", flush=True)
         return False
@@ -153,12 +174,21 @@ def main() -> int:
         return 2
     isolate_network()
     seeds = range(arguments.seed, arguments.seed + arguments.seeds)
-    failed = [seed for seed in seeds if not passes(seed, folder / str(seed), binaries, arguments)]
-    print("" if arguments.homes else f"\n{LEGEND}\n")
+    not_run: set[str] = set()
+    failed = [seed for seed in seeds
+              if not passes(seed, folder / str(seed), binaries, arguments, not_run)]
+    print()
+    for legend, steps in (LEGEND, arguments.incidents), (OUTAGE_LEGEND, arguments.outages):
+        if set(steps) - not_run and not arguments.homes:
+            print(f"{legend}\n")
     if failed or arguments.keep:
         print(f"logs, disks, commands and the ledger are in {folder}")
     else:
         shutil.rmtree(folder)
+    if not_run:
+        print(f"NOT RUN: {', '.join(sorted(not_run))}")
+        if arguments.steps and not failed:
+            return 2
     print(f"FAILED: seeds {', '.join(map(str, failed))}" if failed else "PASSED")
     return 1 if failed else 0
 

@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from meridian.transport import Answer
+from tests.harness.checks import poll, require
 from tests.harness.failover import RegionClient
 from tests.harness.routine import Routine
 from tests.harness.system import System
@@ -17,6 +18,7 @@ from tests.harness.system import System
 from .writes import Write, WriteLedger, now_ms
 
 PAUSE_SECONDS = 0.05
+HOME_SET = "members"
 
 
 class Writer(Routine):
@@ -70,10 +72,28 @@ class Writer(Routine):
             self._record("default", {"op": "get", "key": name}, status=404)
 
 
+class HomeWriter(Routine):
+    """Adds members to a set in database 0, and notes those that were acknowledged."""
+
+    def __init__(self, number: int, client: RegionClient, members: list[str]) -> None:
+        super().__init__(f"{client.region}-home-writer{number}", client, PAUSE_SECONDS)
+        self._members = members
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.add]
+
+    def add(self, name: str) -> None:
+        self.client.redis(f"SADD {HOME_SET} {name}")
+        self._members.append(name)
+
+
 class Traffic:
-    """Each region has one writer at local_quorum and one at global_quorum."""
+    """Each region has one writer at local_quorum, one at global_quorum, and one for any home."""
 
     def __init__(self, system: System, ledger: WriteLedger) -> None:
+        self.has_home = False
+        self.home_members: list[str] = []
+        self._writers: dict[str, list[Routine]] = {}
         self._system = system
         self._ledger = ledger
         self._running: dict[str, tuple[threading.Event, list[threading.Thread]]] = {}
@@ -81,13 +101,30 @@ class Traffic:
 
     def start(self, region: str) -> None:
         stop = threading.Event()
-        writers = [Writer(next(self._numbers), self._system.client(region, is_patient=False),
-                          self._ledger, is_global) for is_global in (False, True)]
+        writers = self._writers[region] = [
+            Writer(next(self._numbers), self._system.client(region, is_patient=False),
+                   self._ledger, is_global) for is_global in (False, True)]
+        if self.has_home:
+            writers.append(
+                HomeWriter(next(self._numbers), self._system.client(region), self.home_members))
         threads = [threading.Thread(target=writer.run, args=(stop,), daemon=True)
                    for writer in writers]
         self._running[region] = stop, threads
         for thread in threads:
             thread.start()
+
+    def await_streaks(self, regions: Sequence[str], length: int) -> float:
+        """Waits until each writer there adds so much to a streak, and returns the latest start."""
+        before = {one: one.finished for region in regions for one in self._writers[region]}
+
+        def hindered() -> list[str]:
+            self._system.require_alive()
+            return [" ".join([one.name, *one.failures[-1:]]) for one, finished in before.items()
+                    if min(one.streak, one.finished - finished) < length]
+
+        left = poll(hindered, until=lambda writers: not writers)
+        require(not left, f"these clients are not served promptly by every node: {'; '.join(left)}")
+        return 1000 * max(one.streak_began for one in before)
 
     def stop(self, *regions: str) -> None:
         stopped = [self._running.pop(region) for region in regions]

@@ -7,6 +7,8 @@
     system      starts each process by itself, so that releases can be mixed and disks swapped
     servers     runs Redis and other programs beside a system
     case        the base of tests with a sandbox; home_case is that of tests of homes
+    pages       runs the commands of a page of the manual
+    faults      fills disks, makes them hang and silences host names
     usage       reads the CPU and the memory of processes
     web         fetches pages and metrics
     resp        the Redis client

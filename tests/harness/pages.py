@@ -5,10 +5,12 @@ print something is repeated until it does, because regions replicate asynchronou
 """
 
 import re
+import subprocess
+from collections.abc import Callable
 
 from . import ROOT
 from .case import SandboxTest
-from .checks import poll
+from .checks import PATIENCE_SECONDS, poll, require
 
 
 def examples(page: str) -> list[tuple[str, str]]:
@@ -19,7 +21,28 @@ def examples(page: str) -> list[tuple[str, str]]:
             for command, output in found if not command.startswith("export PATH=")]
 
 
+def blocks(page: str, language: str) -> list[str]:
+    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", (ROOT / page).read_text())
+
+
+def follow_runbook(run: Callable[[str], subprocess.CompletedProcess[str]], command: str,
+                   pattern: str) -> None:
+    """A runbook shows only a part of the output, and names any exit status other than 0."""
+    status = int(command.partition("# exit status ")[2] or 0)
+
+    def is_as_written(done: subprocess.CompletedProcess[str]) -> bool:
+        return done.returncode == status and bool(re.search(pattern, " ".join(done.stdout.split())))
+
+    done = poll(lambda: run(command), PATIENCE_SECONDS if pattern else 0, until=is_as_written)
+    require(is_as_written(done), f"{command}\nexits with {done.returncode}:\n{done.stdout}")
+
+
 class PageTest(SandboxTest):
+    def as_installed(self, command: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([ROOT / "tests/process/as-installed", command], cwd=self.folder,
+                              env=self.box.environment, text=True, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
     def follow(self, command: str, pattern: str) -> None:
         if not pattern:
             self.shell(command)

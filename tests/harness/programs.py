@@ -1,6 +1,7 @@
 """Finds, builds and copies the programs, and gives them surroundings of their own."""
 
 import ctypes
+import functools
 import os
 import resource
 import shutil
@@ -14,6 +15,7 @@ from .checks import require
 PROGRAMS = {"meridian": "app_meridian", "meridiand": "app_meridiand",
             "meridian-gateway": "app_meridian_gateway"}
 RELEASE_BUILD = ROOT / "build/release/bin"
+CLONE_NEWNS = 0x20000
 CLONE_NEWNET = 0x40000000
 
 
@@ -43,10 +45,19 @@ def environment() -> dict[str, str]:
             if not name.startswith("MERIDIAN_") and name != "PYTHONPATH"}
 
 
-def isolate_network() -> None:
+def isolate_network() -> bool:
     """Gives this program a loopback of its own where that is allowed, so no port is in use."""
-    if shutil.which("ip") and ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0:
-        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    if not shutil.which("ip") or ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
+        return False
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    return True
+
+
+@functools.cache
+def isolate_mounts() -> bool:
+    """Returns whether only this program, and those that it starts, see its further mounts."""
+    return (shutil.which("mount") is not None and ctypes.CDLL(None).unshare(CLONE_NEWNS) == 0
+            and subprocess.run(["mount", "--make-rprivate", "/"]).returncode == 0)
 
 
 def raise_file_limit() -> None:

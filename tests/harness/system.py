@@ -3,10 +3,13 @@
     topology.yaml    credentials/ or secret    data/NAME/    logs/NAME.log
 """
 
+import contextlib
 import secrets
 import signal
+import ssl
 import subprocess
 from collections.abc import Iterable, Sequence
+from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
@@ -15,8 +18,9 @@ from meridian.transport import NoAnswer
 from .checks import PATIENCE_SECONDS, Failure, require, wait_until
 from .endpoint import Endpoint, Login
 from .failover import RegionClient
-from .layout import Process, nodes_of
+from .layout import HOST, Process, nodes_of
 from .programs import environment
+from .web import metrics_in
 
 LONGEST_VALIDITY_DAYS = "3650"
 
@@ -26,6 +30,7 @@ class System:
         self.folder = folder
         self.processes = {process.name: process for process in processes}
         self.login: Login | None = None
+        self.settings: dict[str, str] = {}  # The processes get these as variables.
         self._running: dict[str, subprocess.Popen[bytes]] = {}
         self._endpoints: list[Endpoint] = []
         (folder / "logs").mkdir(parents=True, exist_ok=True)
@@ -70,7 +75,7 @@ class System:
         with self._log_file(name).open("ab") as log:
             self._running[name] = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", *program, "--topology", "topology.yaml",
-                 "--name", name, *keys], cwd=self.folder, env=environment(),
+                 "--name", name, *keys], cwd=self.folder, env=environment() | self.settings,
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def start(self, binaries: Path, names: Iterable[str]) -> None:
@@ -80,6 +85,9 @@ class System:
             self.launch(binaries, name)
         for name in names:
             wait_until(lambda: self.page(name, "/ready") is not None, f"{name} to be ready")
+
+    def pid(self, name: str) -> int:
+        return self._running[name].pid
 
     def send_signal(self, name: str, number: signal.Signals) -> None:
         self._running[name].send_signal(number)
@@ -141,6 +149,15 @@ class System:
 
     def status(self, name: str) -> dict[str, Any]:
         return wait_until(lambda: self.page(name, "/status"), f"the status of {name}")
+
+    def metrics(self, name: str) -> dict[str, float]:
+        """Requires credentials."""
+        assert self.login
+        trust = ssl.create_default_context(cadata=self.login.authority)
+        with contextlib.closing(HTTPSConnection(HOST, self.processes[name].http_port,
+                                                timeout=PATIENCE_SECONDS, context=trust)) as link:
+            link.request("GET", "/metrics", headers={"Authorization": f"Bearer {self.login.token}"})
+            return metrics_in(link.getresponse().read().decode())
 
     def log(self, name: str) -> str:
         return self._log_file(name).read_text(errors="replace")

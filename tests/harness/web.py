@@ -38,6 +38,9 @@ def fetch_json(port: int, path: str, body: object = None, seconds: float = TIMEO
 
 
 def fetch_metrics(port: int, seconds: float = TIMEOUT_SECONDS) -> dict[str, float]:
+    return metrics_in(fetch_text(port, "/metrics", seconds=seconds))
+
+
+def metrics_in(page: str) -> dict[str, float]:
     """The keys are the names, with the labels of those that have some."""
-    page = fetch_text(port, "/metrics", seconds=seconds)
     return {name: float(value) for name, value in re.findall(r"(?m)^(\w.*) (\S+)$", page)}

@@ -120,6 +120,25 @@ TEST_F(BlobFilesTest, StorageRewritesFilesOnceAThirdOfItIsGarbage) {
   ExpectAllRows();
 }
 
+// The deletes are far too few to fill a memtable, and leave less than a third of garbage.
+TEST_F(BlobFilesTest, StorageThatIsLowOnSpaceFreesWhatWasDeleted) {
+  for (std::uint64_t i = 0; i < 2000; ++i) Put(i, i % 2 == 0 ? kLargeBytes : 2000);
+  Open();
+  const std::int64_t blobs = Figure("blob_bytes");
+  const std::int64_t all = Figure("table_bytes");
+  for (std::uint64_t i = 0; i < 2000; i += 5) {
+    OrStop(disk_->Apply({{1}, {{Column::kData, KeyOf(i), std::nullopt}}}));
+    rows_.erase(KeyOf(i));
+  }
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(50);
+  while (Figure("blob_bytes") > blobs * 86 / 100 || Figure("table_bytes") > all * 86 / 100) {
+    ASSERT_LT(std::chrono::steady_clock::now(), deadline) << Figure("table_bytes") << " of " << all;
+    disk_->NoteFreeSpace(16 << 20, true);
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  ExpectAllRows();
+}
+
 TEST_F(BlobFilesTest, StorageReadsThatMustNotWaitNeverDoAndAreRightOrMiss) {
   FillAndClose();
   Open();

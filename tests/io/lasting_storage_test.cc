@@ -274,8 +274,11 @@ TEST_F(LastingStorageTest, TheEndOfTheProcessIsNotHeldUp) {
 
 TEST_F(LastingStorageTest, RoomIsToldBeforeThereIsNone) {
   EXPECT_EQ(storage.Room(), DiskRoom::kPlenty);
-  const LastingStorage low(disk.rocksdb(), disk.path(), {.low_bytes = UINT64_MAX, .none_bytes = 0});
+  const LastingStorage low(disk.rocksdb(), disk.path(),
+                           {.low_bytes = UINT64_MAX, .scarce_bytes = 0, .none_bytes = 0});
   EXPECT_EQ(low.Room(), DiskRoom::kLow);
+  const LastingStorage scarce(disk.rocksdb(), disk.path(), {.scarce_bytes = UINT64_MAX});
+  EXPECT_EQ(scarce.Room(), DiskRoom::kScarce);
   const LastingStorage none(disk.rocksdb(), disk.path(), {.none_bytes = UINT64_MAX});
   EXPECT_EQ(none.Room(), DiskRoom::kNone);
 }

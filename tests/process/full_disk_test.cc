@@ -90,16 +90,17 @@ class FullDiskTest : public ::testing::Test {
   Cluster cluster_{{"us-east"}};
 };
 
-TEST_F(FullDiskTest, ItRefusesWritesReadsOnAndComesBackByItself) {
+TEST_F(FullDiskTest, ItPassesWritesOnReadsOnAndComesBackByItself) {
   ASSERT_EQ(cluster_.Put("us-east", "milk", "1").status, 200);
   const std::uint64_t start = cluster_.StatusNumber("us-east-2", "incarnation");
 
   disk_.FillUp(300 * kMegabyte);
   ASSERT_TRUE(RoomBecomes("low"));
-  const auto refused = At2("PUT", "eggs");
-  EXPECT_EQ(refused.status, 503);
-  EXPECT_NE(refused.body.find("the disk of us-east-2 is nearly full"), std::string::npos)
-      << refused.body;
+  EXPECT_EQ(At2("PUT", "eggs").status, 200) << "a peer with room takes it";
+  const auto told = cluster_.Meridian({"status"});
+  EXPECT_EQ(told.code, 1);
+  EXPECT_NE(told.output.find("the disk of us-east-2 is nearly full"), std::string::npos)
+      << told.output;
   EXPECT_EQ(At2("GET", "milk").status, 200);
   EXPECT_EQ(At2("DELETE", "milk").status, 200);
 
@@ -112,7 +113,7 @@ TEST_F(FullDiskTest, ItRefusesWritesReadsOnAndComesBackByItself) {
   ASSERT_TRUE(RoomBecomes("none"));
   const auto loaded = load.get();
   EXPECT_EQ(loaded.code, 0) << "two of three are a quorum: " << loaded.output;
-  EXPECT_EQ(At2("PUT", "eggs").status, 503);
+  EXPECT_EQ(At2("PUT", "eggs").status, 200);
   EXPECT_EQ(At2("GET", "milk").status, 404) << "reads go on, and know of the delete";
   EXPECT_EQ(cluster_.Put("us-east", "bread", "1").status, 200) << "the others write";
   EXPECT_EQ(At2("GET", "bread").status, 200);

@@ -222,5 +222,40 @@ TEST(HomeBackupsTest, AHomeThatWasRestoredAloneOutranksAnOldCopyThatReturns) {
   EXPECT_EQ(h.Audit(h.In(3)), kSoundAccounts);
 }
 
+TEST(AwaitedHomeTest, ItStaysClosedUntilItIsRestoredWhicheverRegionWasTold) {
+  BackupSchedule h(topology::Survives::kRegion);
+  ASSERT_EQ(h.Say(h.In(1), {"SET", "lock", "first"}), "OK");
+  const BackupSchedule::Snapshot saved = h.BackUp().value();
+  for (std::uint16_t region = 1; region <= 3; ++region) h.Kill(region);
+  h.s.RunFor(std::chrono::seconds(2));
+  h.Revive(3, true);
+  h.s.RunFor(std::chrono::seconds(3));
+  for (std::size_t place = 0; place < 3; ++place) {
+    h.asked = h.Replica(3, place);
+    ASSERT_TRUE(h.Send({api::HomeBackupStep::Kind::kAwait, h.sent.back().spaces}));
+  }
+  h.Kill(3);
+  for (std::uint16_t region = 1; region <= 3; ++region) h.Revive(region, region != 3);
+  h.AwaitWhole();
+  const HomeClients::Sent second = h.Begin(h.In(2), {{"SETNX", "lock", "second"}});
+  h.s.RunFor(std::chrono::seconds(5));
+  EXPECT_THAT(h.s.Status(h.Replica(1)), testing::HasSubstr("keeps jobs closed"));
+  EXPECT_EQ(h.Restore(saved, false), "done");
+  EXPECT_EQ(h.Await(second), "0");
+  EXPECT_THAT(h.s.Status(h.Replica(1)), testing::HasSubstr(R"("problems":{})"));
+}
+
+TEST(AwaitedHomeTest, OneWithoutALogOpensWhenItIsGivenUp) {
+  BackupSchedule h(topology::Survives::kUnset);
+  h.asked = h.Replica(1);
+  ASSERT_TRUE(
+      h.Send({api::HomeBackupStep::Kind::kAwait, {h.s.topology().FindNamespace("jobs")->id}}));
+  const HomeClients::Sent first = h.Begin(h.In(1), {{"INCR", "n"}});
+  h.s.RunFor(std::chrono::seconds(3));
+  EXPECT_TRUE(first.connection->IsWaiting());
+  EXPECT_EQ(h.Restore({}, false), "done");
+  EXPECT_EQ(h.Await(first), "1");
+}
+
 }  // namespace
 }  // namespace meridian::sim

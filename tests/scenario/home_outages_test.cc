@@ -82,5 +82,84 @@ TEST(UncleanOutagesTest, DistantReadersThatFillTheLinksCauseNoElection) {
   EXPECT_LT(h.longest_wait, milliseconds(1500));
 }
 
+TEST(UncleanOutagesTest, AHomeLeavesLowDisksAndEveryRegionLogsThat) {
+  StandbySchedule h(Survives::kNode, 2);
+  ASSERT_EQ(h.Say(h.In(3), {"INCR", "n"}), "1");
+  for (std::size_t place = 0; place < 3; ++place) h.s.SetRoom(h.Replica(1, place), DiskRoom::kLow);
+  h.s.RunFor(seconds(6));
+  EXPECT_EQ(h.Say(h.In(1), {"INCR", "n"}), "2");
+  const api::EventPage page = h.s.cluster().admin_log(h.In(3)).Events({});
+  ASSERT_EQ(page.events.size(), 1U);
+  EXPECT_EQ(page.events[0].second.detail, "queues from r1 to r2, by a handover");
+}
+
+TEST(UncleanOutagesTest, ANodeThatWasUnfilledForLongDoesNotSendTheHomeAway) {
+  StandbySchedule h(Survives::kNode, 2);
+  ASSERT_EQ(h.Say(h.In(3), {"INCR", "n"}), "1");
+  h.s.Crash(h.Replica(1, 2));
+  h.s.Crash(h.Replica(1));
+  h.s.LoseDisk(h.Replica(1));
+  h.s.Restart(h.Replica(1));
+  h.s.RunFor(seconds(10));
+  h.s.Restart(h.Replica(1, 2));
+  h.s.RunFor(seconds(15));
+  EXPECT_EQ(h.Say(h.In(3), {"INCR", "n"}), "2");
+  EXPECT_EQ(h.Home(), 1);
+}
+
+TEST(UncleanOutagesTest, AHomeStaysIfItsStandbysAreNoBetterOff) {
+  StandbySchedule h;
+  ASSERT_EQ(h.Say(h.In(3), {"RPUSH", "jobs", "a", "b"}), "2");
+  const homelog::Term term = h.StateOf(1).promised;
+  for (const ProcessId node : h.s.cluster().nodes()) h.s.SetRoom(node, DiskRoom::kScarce);
+  h.s.RunFor(seconds(20));
+  EXPECT_EQ(h.StateOf(1).promised, term);
+  EXPECT_THAT(h.Say(h.In(2), {"RPUSH", "jobs", "c"}), testing::HasSubstr("nearly full"));
+  EXPECT_EQ(h.Say(h.In(2), {"LPOP", "jobs"}), "a");
+  EXPECT_THAT(h.Order(1, api::HomeOrder::kReport).values.at(1), testing::HasSubstr("nearly full"));
+}
+
+TEST(UncleanOutagesTest, AFirstStandbyThatIsSilentDoesNotStopTheHome) {
+  for (const Survives before : {Survives::kUnset, Survives::kNode}) {
+    StandbySchedule h(before, 1);
+    h.CountFrom(h.In(1));
+    h.CountSomeMore();
+    h.Kill(2);
+    h.Change([](topology::Placement& home) {
+      home.replicas[{2}] = 3;
+      home.survives = Survives::kRegion;
+    });
+    h.s.RunFor(seconds(3));
+    h.CountSomeMore();
+    EXPECT_LT(h.longest_wait, seconds(3));
+    h.Revive(2);
+    h.StopCounting();
+  }
+}
+
+TEST(UncleanOutagesTest, LateVotesBringNothingBackToAWipedRegion) {
+  StandbySchedule h;
+  ASSERT_EQ(h.Say(h.In(1), {"SET", "lock", "first"}), "OK");
+  std::vector<Message> late;
+  h.s.cluster().network().Watch([&](const Message& message) {
+    const bool is_of_nodes = message.from.role == Role::kNode && message.to.role == Role::kNode;
+    if (is_of_nodes && message.to.region == RegionId{1}) late.push_back(message);
+  });
+  h.s.RunFor(seconds(2));
+  h.s.cluster().network().Watch({});
+  h.Kill(1);
+  h.s.RunFor(seconds(1));
+  h.Isolate(1);
+  h.Revive(1, true);
+  h.s.RunFor(seconds(3));
+  for (const Message& message : late) h.s.cluster().network().Send(message);
+  h.s.RunFor(seconds(5));
+  for (std::size_t place = 0; place < 3; ++place)
+    EXPECT_EQ(h.StateOf(1, place).condition, homelog::Condition::kBlank);
+  h.s.Heal();
+  h.AwaitWhole();
+  EXPECT_EQ(h.Say(h.In(1), {"GET", "lock"}), "first");
+}
+
 }  // namespace
 }  // namespace meridian::sim

@@ -24,20 +24,6 @@ struct HomeCommandOptions {
   ViewOptions view;
 };
 
-// Returns null after telling which homes there are.
-const topology::Placement* HomeOrComplain(const topology::Topology& topology,
-                                          const std::string& name) {
-  std::string names;
-  for (const topology::Placement& placement : topology.placements) {
-    if (!placement.IsHome()) continue;
-    if (placement.name == name) return &placement;
-    names += ' ' + placement.name;
-  }
-  Complain("there is no home '" + name + "'; " +
-           (names.empty() ? "the topology has none" : "there are" + names));
-  return nullptr;
-}
-
 const topology::Placement* LoggedHomeOrComplain(const topology::Topology& topology,
                                                 const std::string& name) {
   const topology::Placement* const home = HomeOrComplain(topology, name);
@@ -128,6 +114,19 @@ void AddHomeMoves(CLI::App& home, const CommonOptions& common, int& exit_code) {
 }
 
 }  // namespace
+
+const topology::Placement* HomeOrComplain(const topology::Topology& topology,
+                                          const std::string& name) {
+  std::string names;
+  for (const topology::Placement& placement : topology.placements) {
+    if (!placement.IsHome()) continue;
+    if (placement.name == name) return &placement;
+    names += ' ' + placement.name;
+  }
+  Complain("there is no home '" + name + "'; " +
+           (names.empty() ? "the topology has none" : "there are" + names));
+  return nullptr;
+}
 
 void AddHomeCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   CLI::App* home = app.add_subcommand("home", "Show, move and fail over homes");

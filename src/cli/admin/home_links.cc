@@ -166,7 +166,8 @@ std::map<RegionId, api::ClientAnswer> HomeLinks::Insist(std::vector<RegionId> re
 
 HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
   HomeSurvey survey{&topology_, &home};
-  for (const auto& [region, answer] : Insist(RegionsOfHome(home), {home.name})) {
+  const std::map<RegionId, api::ClientAnswer> answers = Insist(RegionsOfHome(home), {home.name});
+  for (const auto& [region, answer] : answers) {
     Result<api::HomeReport> report = HomeReportIn(answer);
     if (report) {
       survey.reports[region] = std::move(*report);
@@ -175,6 +176,8 @@ HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
       survey.is_forbidden = survey.is_forbidden || answer.status == api::Status::kForbidden;
     }
   }
+  if (survey.Serves() && answers.at(survey.Where()).values.size() > 1)
+    survey.hindrance = answers.at(survey.Where()).values[1];
   return survey;
 }
 
@@ -184,8 +187,8 @@ Result<api::HomeReport> HomeReportIn(const api::ClientAnswer& answer) {
   }
   if (WorthOfHomeAnswer(answer) != 1) return Fail(ErrorCode::kIo, answer.message);
   return Fail(ErrorCode::kIo,
-              "no node there runs the home's log: it lacks a quorum, or is loading, which "
-              "`meridian region undrain --force` ends");
+              "no node there runs the home's log: it lacks a quorum or disk space (see `meridian "
+              "status`), or is loading, which `meridian region undrain --force` ends");
 }
 
 HomeSurveys SurveyHomesFor(const topology::Topology& topology, RegionId region) {

@@ -76,6 +76,13 @@ std::string RemarksOnHome(const HomeSurvey& survey) {
   return text;
 }
 
+void AddHindrance(const std::string& name, const std::string& hindrance, View& view) {
+  view.text += Wrong(hindrance) + '\n';
+  view.json[name]["serves"] = false;
+  view.json[name]["why_not"] = hindrance;
+  view.code = std::max(view.code, kExitNo);
+}
+
 void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
   const std::string& name = survey.placement->name;
   const std::string survives = survey.SurvivesRegion() ? "region" : "node";
@@ -85,7 +92,9 @@ void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
            {"survives", survives},
            {"term", nullptr},
            {"voters", json::array()}};
-  if (survey.Serves()) {
+  if (!survey.hindrance.empty()) {
+    AddHindrance(name, survey.hindrance, view);
+  } else if (survey.Serves()) {
     view.text += "home " + name + " is in " + survey.NameOf(survey.Where()) + ", and serves\n";
   } else {
     view.text += Wrong(survey.Outage()) + '\n';
@@ -112,13 +121,20 @@ void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
   view.text += '\n' + table.Text() + RemarksOnHome(survey);
 }
 
-// Such a home serves whenever its region has a quorum.
+// Such a home serves whenever its region has a quorum, unless a node there says why it does not.
 void AddHomeWithoutStandbys(const std::string& name, const topology::Region& region, View& view) {
   std::vector<topology::Address> nodes;
   nodes.reserve(region.nodes.size());
   for (const topology::Node& node : region.nodes) nodes.push_back(node.http);
-  const bool serves = std::ranges::any_of(AskAll(nodes), &Answer::is_ready);
+  const std::vector<Answer> answers = AskAll(nodes);
+  const bool serves = std::ranges::any_of(answers, &Answer::is_ready);
   view.json[name] = {{"home", region.name}, {"serves", serves}, {"survives", nullptr}};
+  for (const Answer& answer : answers) {
+    const json problems = answer.status ? answer.status->value("problems", json()) : json();
+    for (const std::string& subject : {"home " + name, "log of " + name, std::string("loading")}) {
+      if (problems.contains(subject)) return AddHindrance(name, problems.value(subject, ""), view);
+    }
+  }
   view.text += "home " + name + " is in " + region.name + ", has no standbys, and " +
                (serves ? "serves" : Wrong("does not serve: no node there is ready")) + '\n';
   if (!serves) view.code = std::max(view.code, kExitNo);

@@ -27,6 +27,8 @@ struct HomeSurvey {
   std::map<RegionId, api::HomeReport> reports{};
   std::map<RegionId, std::string> silences{};  // This says why the other regions have no report.
   bool is_forbidden = false;                   // A region has refused the credentials.
+  // This sentence says why the home fails commands although it serves. It is empty otherwise.
+  std::string hindrance{};
 
   std::string NameOf(RegionId region) const;
   bool SurvivesRegion() const { return placement->survives == topology::Survives::kRegion; }

@@ -91,6 +91,10 @@ void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionRep
     report.text += "See `meridian home status`.\n";
     return;
   }
+  if (!survey.hindrance.empty()) {
+    report.json["homes_not_serving"].push_back(name);
+    report.text += "The " + survey.hindrance + ".\n";
+  }
   report.text += "Home " + name + " is in " + survey.NameOf(where) + ". ";
   report.text += survey.placement->replicas.contains(region)
                      ? "Losing " + survey.NameOf(region) + " would cost it " +

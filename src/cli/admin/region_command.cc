@@ -192,8 +192,9 @@ void AddChanges(CLI::App& region, const CommonOptions& common, int& exit_code) {
   add->add_option("--from", options->region.from,
                   "The region to copy the data from; it must hold all that the new one is to hold "
                   "(default: the nearest)");
-  add->add_option("--hosts", options->region.hosts,
-                  "The hosts of its nodes, in order (default: those of --like)")
+  add->add_option(
+         "--hosts", options->region.hosts,
+         "The hosts of its nodes, and optionally then of its gateways (default: those of --like)")
       ->delimiter(',');
   add->add_option("--authority", options->authority,
                   "The CA directory that issues its credentials, if the system uses any (default: "

@@ -14,6 +14,7 @@
 #include "cli/text.h"
 #include "client/topology_file.h"
 #include "io/process/files.h"
+#include "topology/cache_settings.h"
 #include "topology/links.h"
 #include "topology/next_topology.h"
 #include "topology/topology_text.h"
@@ -46,6 +47,8 @@ void Describe(const std::string& file, const topology::Topology& topology) {
       where += placement->survives == topology::Survives::kRegion ? ", survives a region"
                                                                   : ", survives a node";
     }
+    if (placement->IsCache())
+      where += ", evicts above " + topology::CacheSizeText(placement->evict_above);
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
     if (space.linearizable) where += "; linearizable";

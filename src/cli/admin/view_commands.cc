@@ -166,13 +166,30 @@ std::string DamageText(const std::vector<Page>& pages) {
   return text;
 }
 
-std::string StarvationText(const std::vector<Page>& pages) {
+std::string SlownessText(const std::map<std::string, json>& statuses) {
   std::string text;
-  for (const Page& page : pages) {
-    if (!page.status || !page.status->value("starved", false)) continue;
-    text += '\n' + page.name + " is short of CPU time: docs/runbooks/a-node-is-down.md\n";
+  for (const auto& [name, status] : statuses) {
+    if (status.value("starved", false))
+      text += '\n' + name + " is short of CPU time: docs/runbooks/a-node-is-down.md\n";
+    if (status.value("disk_slow", false) && !status.value("disk_hung", false))
+      text += "\nthe disk of " + name + " has been slow: docs/runbooks/a-disk-hangs.md\n";
   }
   return text;
+}
+
+// The nodes of a region often say the same.
+std::set<std::string> ProblemsIn(const std::vector<Page>& pages) {
+  std::set<std::string> problems;
+  for (const Page& page : pages) {
+    if (!page.status) continue;
+    for (const json& problem : page.status->value("problems", json::object())) {
+      if (problem.is_string()) problems.insert(problem.get<std::string>());
+    }
+    const std::string why = page.status->value("why_not", "");
+    if (page.ready || why.empty()) continue;
+    problems.insert((why.starts_with("this node") ? page.name : page.region) + ": " + why);
+  }
+  return problems;
 }
 
 // Who is being filled, how far it is and how long it takes.
@@ -236,10 +253,14 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
   view.text += HomesText(topology, pages) + ClocksOfPages(topology, pages);
   view.text +=
-      DamageText(pages) + StarvationText(pages) + FillsText(pages) + DiskGrowthText(statuses);
-  if (std::ranges::all_of(pages, [](const Page& page) { return page.ready; })) return view;
-  view.complaints = {"not all are ready; in a sandbox `meridian dev up` starts what does not run"};
-  view.code = kExitNo;
+      DamageText(pages) + SlownessText(statuses) + FillsText(pages) + DiskGrowthText(statuses);
+  const std::set<std::string> problems = ProblemsIn(pages);
+  if (!problems.empty()) view.text += '\n';
+  for (const std::string& problem : problems) view.text += Wrong("problem") + ": " + problem + '\n';
+  if (!std::ranges::all_of(pages, &Page::ready))
+    view.complaints = {
+        "not all are ready; in a sandbox `meridian dev up` starts what does not run"};
+  if (!problems.empty() || !view.complaints.empty()) view.code = kExitNo;
   return view;
 }
 
@@ -364,7 +385,7 @@ void AddViewCommands(CLI::App& app, const CommonOptions& common, int& exit_code)
       "The second table shows each node as its peers see it, even if it does not answer: alive,\n"
       "suspect, down or left (shut down gracefully), with counts if they disagree. `phi` is the\n"
       "failure detector's suspicion level; a node is suspect at 5.\n"
-      "Exit status: 0 all processes are ready, 1 otherwise.");
+      "Exit status: 0 all processes are ready and none reports a problem, 1 otherwise.");
   const auto of_status = std::make_shared<ViewOptions>();
   AddViewOptions(*status, *of_status, "Print each process's full status as JSON");
   status->callback(

@@ -5,11 +5,14 @@
 #include <deque>
 #include <mutex>
 
+#include "cli/admin/consent.h"
+#include "cli/admin/home_command.h"
 #include "cli/admin/region_survey.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_place.h"
 #include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_backup.h"
+#include "cli/backup/home_restore.h"
 #include "cli/backup/lost_data.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/patience.h"
@@ -405,11 +408,31 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   });
 }
 
+void AddGiveUpCommand(CLI::App& home, const CommonOptions& common, int& exit_code) {
+  struct Options {
+    std::string name;
+    bool yes = false;
+  };
+  const auto options = std::make_shared<Options>();
+  CLI::App* give_up = home.add_subcommand(
+      "give-up", "Open the databases that wait for a restore, without their keys");
+  give_up->add_option("NAME", options->name, "The home's placement")->required();
+  give_up->add_flag("--yes,-y", options->yes, kYesHelp);
+  give_up->footer(
+      "Databases that serve are left as they are.\nExample:\n  meridian home give-up queues");
+  give_up->callback([&common, &exit_code, options] {
+    const auto topology = TopologyOrComplain(common);
+    const auto* const found = topology ? HomeOrComplain(*topology, options->name) : nullptr;
+    exit_code = found == nullptr ? kExitUsage : GiveUpRestore(*topology, *found, options->yes);
+  });
+}
+
 }  // namespace
 
 void AddBackupCommands(CLI::App& app, const CommonOptions& common, int& exit_code) {
   AddBackupCommand(app, common, exit_code);
   AddRestoreCommand(app, common, exit_code);
+  AddGiveUpCommand(*app.get_subcommand("home"), common, exit_code);
 }
 
 }  // namespace meridian::cli

@@ -8,6 +8,7 @@
 
 namespace meridian::cli {
 
+// Also adds `home give-up`, so call AddHomeCommand first.
 void AddBackupCommands(CLI::App& app, const CommonOptions& common, int& exit_code);
 
 }  // namespace meridian::cli

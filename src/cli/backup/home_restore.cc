@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <cstdio>
 #include <map>
+#include <set>
+#include <tuple>
 #include <utility>
 
+#include "cli/admin/consent.h"
 #include "cli/admin/home_links.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/patience.h"
@@ -148,7 +151,7 @@ int RestoreIfLost(const HomeRestoreTerms& terms, const SavedHome& home,
   const Result<api::HomeBackupResult> look = HomeRestoration(terms, home, matches, region).Look();
   if (!look) {
     Complain("home " + name + " is not restored yet: " + look.error().message +
-             "\nkeep its clients away, start the gateways, and run this again");
+             "\nstart the gateways, and run this again");
     return kExitMaybe;
   }
   std::erase_if(matches, [&](const api::NamespaceMatch& match) {
@@ -183,6 +186,64 @@ const SavedHome* NamedHome(const Manifest& manifest, const api::SavedRegion& sav
       return &home;
   }
   return nullptr;
+}
+
+void CloseLostHomes(const HomeRestoreTerms& terms, RegionId region) {
+  if (!terms.manifest.description) return;
+  std::vector<NamespaceId> spaces;
+  std::set<RegionId> holders;
+  for (const SavedHome& home : terms.manifest.description->homes) {
+    const auto matches = PlanOf(terms, home);
+    if (!matches) continue;  // RestoreHomesOf tells why.
+    for (const api::NamespaceMatch& match : *matches) {
+      if (StateIn(home.databases, match.saved.id).keys == 0) continue;
+      spaces.push_back(match.target.id);
+      for (const RegionId id : RegionsOfHome(*terms.target.FindPlacement(match.target.placement)))
+        holders.insert(id);
+    }
+  }
+  if (spaces.empty()) return;
+  const auto tell = [&](const topology::Region& one) {
+    return RegionCopies(terms.target, one).AwaitDatabases(spaces);
+  };
+  // Another region may run already, and have begun a home without any keys.
+  for (const topology::Region& other : terms.target.regions) {
+    if (other.id != region && holders.contains(other.id) && IsReachable(other))
+      std::ignore = tell(other);
+  }
+  const Result<Done> told = Patiently([&] { return tell(*terms.target.FindRegion(region)); });
+  if (!told)
+    Complain("warning: keep the clients of homes away until those are restored: " +
+             told.error().message);
+}
+
+int GiveUpRestore(const topology::Topology& topology, const topology::Placement& home, bool yes) {
+  RegionCopies nodes(topology, RegionToAsk(topology, home));
+  const auto ask = [&](const api::HomeBackupStep& step) { return nodes.AskHome(step); };
+  std::vector<NamespaceId> closed;
+  std::vector<std::string> risks;
+  const auto any = std::ranges::find(topology.namespaces, home.id, &topology::Namespace::placement);
+  const Result<api::HomeBackupResult> look = any == topology.namespaces.end()
+                                                 ? api::HomeBackupResult{}
+                                                 : api::HomeRestore(ask, {any->id}, {}).Look();
+  if (!look) return BackupFailed(look.error());
+  for (const auto& [id, state] : look->databases) {
+    const topology::Namespace* const space = topology.FindNamespace(id);
+    if (!state.is_being_restored || space == nullptr) continue;
+    closed.push_back(id);
+    risks.push_back("namespace " + space->name +
+                    " begins empty, and grants its locks and numbers again");
+  }
+  if (closed.empty())
+    return std::printf("home %s has no closed database\n", home.name.c_str()), kExitOk;
+  if (const auto refused = RefusalFor(risks, yes)) return *refused;
+  api::HomeRestore restore(ask, closed, {});
+  if (const auto again = restore.Look(); !again) return BackupFailed(again.error());
+  Result<Done> done = restore.Begin(EpochMilliseconds(io::Now().wall), false);
+  if (done) done = restore.End();
+  if (!done) return Complain(done.error().message), kExitMaybe;
+  std::printf("home %s serves all its databases\n", home.name.c_str());
+  return kExitOk;
 }
 
 int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home) {
@@ -235,8 +296,8 @@ int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region) {
           worst, RestoreIfLost(terms, home, *std::move(matches), *terms.target.FindRegion(region)));
     } else {
       std::printf(
-          "home %s comes from its other regions. If none has it, start the gateways and repeat "
-          "this command with `--home %s`\n",
+          "home %s comes from its other regions. If none has it, it stays closed: start the "
+          "gateways and repeat this command with `--home %s`\n",
           name.c_str(), name.c_str());
     }
   }

@@ -22,7 +22,12 @@ struct HomeRestoreTerms {
 const SavedHome* NamedHome(const Manifest& manifest, const api::SavedRegion& saved,
                            const RestoreOptions& options);
 
-// These two return the exit code.
+// Keeps the saved databases of homes from serving empty. Call this before that region
+// gets its rows.
+void CloseLostHomes(const HomeRestoreTerms& terms, RegionId region);
+
+// These return the exit code. The first opens the home's closed databases without their keys.
+int GiveUpRestore(const topology::Topology& topology, const topology::Placement& home, bool yes);
 int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home);
 // Restores the homes that only this region had, where it has lost them, and names the others.
 int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region);

@@ -123,6 +123,15 @@ Result<Done> RegionCopies::HandLayout(const api::RestoredLayout& layout) {
   return first.failure();
 }
 
+Result<Done> RegionCopies::AwaitDatabases(const std::vector<NamespaceId>& spaces) {
+  const Bytes step = Encode(api::HomeBackupStep{api::HomeBackupStep::Kind::kAwait, spaces});
+  for (Peer& peer : peers_) {
+    const Result<Bytes> told = SendInPieces<api::RestoreHome>(peer, step);
+    if (!told && !peer.was_silent) return told.failure();
+  }
+  return Done{};
+}
+
 Result<api::HomeBackupResult> RegionCopies::AskHome(const api::HomeBackupStep& step) {
   const Bytes encoded = Encode(step);
   const std::string loading = api::LoadingRefusal("").message;

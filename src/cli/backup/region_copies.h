@@ -36,6 +36,8 @@ class RegionCopies {
   Result<Done> HandLayout(const api::RestoredLayout& layout);
   // Any node takes the step to its home. A read is not repeated if the region is loading.
   Result<api::HomeBackupResult> AskHome(const api::HomeBackupStep& step);
+  // Tells each node that is up to keep these databases closed while they have no rows at all.
+  Result<Done> AwaitDatabases(const std::vector<NamespaceId>& spaces);
   // Lets AskHome go on to this region's nodes. Afterwards, no other function may be called.
   void AddNodesOf(const topology::Region& region);
   // Whether Restore has sent rows to any node.

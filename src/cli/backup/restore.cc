@@ -330,6 +330,8 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   if (!plan) return BackupFailed(plan.error());
   if (const auto done = RevokeAsSaved(backup.manifest, *target->FindRegion(plan->region)); !done)
     return BackupFailed(done.error());
+  const HomeRestoreTerms terms{backup.folder, backup.manifest, backup.saved, *target, options};
+  CloseLostHomes(terms, plan->region);
   ShowMatchesById(backup, *plan);
   for (const std::string& name : options.without) std::printf("left out: %s\n", name.c_str());
   const bool is_by_rows = plan->method == api::RestoreMethod::kRows;
@@ -338,7 +340,6 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   const int code = is_by_rows ? RestoreRows(backup, *plan, *target)
                               : RestoreByWrites(common, options, backup, *plan, *target);
   if (code != kExitOk && code != kExitNo) return code;
-  const HomeRestoreTerms terms{backup.folder, backup.manifest, backup.saved, *target, options};
   return std::max(code, RestoreHomesOf(terms, plan->region));
 }
 

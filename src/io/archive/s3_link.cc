@@ -182,6 +182,7 @@ class S3Link::Transfer {
     Set(CURLOPT_CUSTOMREQUEST, request_->method.c_str());
     Set(CURLOPT_PROTOCOLS_STR, "http,https");
     Set(CURLOPT_NOSIGNAL, 1L);
+    Set(CURLOPT_QUICK_EXIT, 1L);
     Set(CURLOPT_CONNECTTIMEOUT, kS3ConnectSeconds);
     Set(CURLOPT_LOW_SPEED_LIMIT, 1L);
     Set(CURLOPT_LOW_SPEED_TIME, kS3SilenceSeconds);

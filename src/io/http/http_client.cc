@@ -111,6 +111,8 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
   curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);  // a key may be ".."
   curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+  // Otherwise a timeout waits for the lookup of a name to end.
+  curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
   curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(timeout_.count()));
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, cause);
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());

@@ -123,6 +123,10 @@ RedisServer::RedisServer(asio::io_context& context, RedisOptions options, ServeE
 
 RedisServer::~RedisServer() = default;
 
+void RedisServer::UseEvictedKeys(const std::function<std::uint64_t()>& count) {
+  for (const auto& loop : server_.loops()) loop->around.evicted_keys = count;
+}
+
 void RedisServer::UseLoading(const std::function<std::string()>& why) {
   for (const auto& loop : server_.loops()) loop->around.why_loading = why;
 }

@@ -33,6 +33,7 @@ class RedisServer {
   void UseCluster(const std::function<bool()>& is_cluster);
   // `why` is empty unless the region is loading.
   void UseLoading(const std::function<std::string()>& why);
+  void UseEvictedKeys(const std::function<std::uint64_t()>& count);
   // `advice` says how to get a database with a home.
   void UseHomeAdvice(const std::function<std::string()>& advice);
   // Drops every connection; what the machine answers later goes nowhere.

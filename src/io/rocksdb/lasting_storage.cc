@@ -143,12 +143,16 @@ DiskRoom LastingStorage::Room() const {
   const auto now = std::chrono::steady_clock::now();
   if (now - measured_at_ < options_.retry) return measured_;
   measured_at_ = now;
+  // The reserve is there for reclaiming. If that made the disk low again, it would never end.
+  const bool borrows = measured_ == DiskRoom::kPlenty && disk_.IsReclaiming();
   std::error_code unknown;
   const std::uint64_t free = std::filesystem::space(path_, unknown).available;
-  measured_ = unknown                      ? DiskRoom::kPlenty
-              : free < options_.none_bytes ? DiskRoom::kNone
-              : free < options_.low_bytes  ? DiskRoom::kLow
-                                           : DiskRoom::kPlenty;
+  measured_ = unknown                                 ? DiskRoom::kPlenty
+              : free < options_.none_bytes            ? DiskRoom::kNone
+              : free < options_.scarce_bytes          ? DiskRoom::kScarce
+              : free < options_.low_bytes && !borrows ? DiskRoom::kLow
+                                                      : DiskRoom::kPlenty;
+  if (!unknown) disk_.NoteFreeSpace(free, measured_ != DiskRoom::kPlenty);
   return measured_;
 }
 

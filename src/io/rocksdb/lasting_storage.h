@@ -33,10 +33,11 @@ namespace meridian::io {
 class LastingStorage final : public Storage, public DiskGauge {
  public:
   struct Options {
-    // Free bytes of the file system below which there is `low` room, and none. What RocksDB needs
+    // Below so many free bytes of the file system, room is low, scarce or none. What RocksDB needs
     // to write its memtables and logs out, and to make room by compaction, is within them.
     std::uint64_t low_bytes = 512UL << 20;
-    std::uint64_t none_bytes = 128UL << 20;
+    std::uint64_t scarce_bytes = low_bytes / 4;
+    std::uint64_t none_bytes = low_bytes / 128;
     std::chrono::milliseconds retry{500};  // also how old a figure of free bytes may be
     // A stall counts once this much waits, or once it has held writes back for so long.
     std::size_t stalled_bytes = 8UL << 20;

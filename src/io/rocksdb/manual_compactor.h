@@ -1,7 +1,8 @@
-// Orders, from a thread of its own, the compactions of `data` that RocksDB would not begin itself.
+// Orders, from a thread of its own, the compactions that RocksDB would not begin itself.
 //
 //     a scan steps over many deletion markers   ──>   their range is compacted
 //     a third of the store is garbage in blobs  ──>   the oldest blob files are rewritten
+//     the disk is low on space                  ──>   all deletes are carried down to their values
 //
 // RocksDB keeps a marker until a compaction reaches the last level, which on a quiet node may be
 // never. Until then every read of the key would walk them all. The thread rests after each
@@ -15,8 +16,10 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "base/bytes.h"
 
@@ -30,17 +33,23 @@ namespace meridian::io {
 class ManualCompactor {
  public:
   // The database must outlive this object. Nothing is compacted while `has_failed` returns true.
-  ManualCompactor(rocksdb::DB& db, rocksdb::ColumnFamilyHandle& family,
+  // `families` are in the order of the columns.
+  ManualCompactor(rocksdb::DB& db, std::span<rocksdb::ColumnFamilyHandle* const> families,
                   std::function<bool()> has_failed)
-      : db_(db), family_(family), has_failed_(std::move(has_failed)) {}
+      : db_(db),
+        families_(families.begin(), families.end()),
+        family_(*families.front()),
+        has_failed_(std::move(has_failed)) {}
   // This ends the database's background work for good, since a compaction may be waiting for it.
   ~ManualCompactor();
   ManualCompactor(const ManualCompactor&) = delete;
   ManualCompactor& operator=(const ManualCompactor&) = delete;
 
-  // Any thread may call these two, and neither waits. A range replaces the one noted before.
+  // Any thread may call these three, and none waits. A range replaces the one noted before.
   void NoteMarkers(ByteView from, ByteView to);
   void LookAtBlobs();
+  void NoteFreeSpace(std::uint64_t free_bytes, bool is_low);
+  bool IsReclaiming() const;
   std::uint64_t notes() const;
 
   // A compaction orders a flush, which it must not do while a full disk is being recovered from.
@@ -56,14 +65,24 @@ class ManualCompactor {
   // These two return how long the thread is to rest.
   Rest DropMarkers(ByteView from, ByteView to);
   Rest RewriteBlobs();
+  // Returns how much one compaction may write while space is being reclaimed, or else nothing.
+  std::optional<std::uint64_t> TightBudget() const;
+  void Reclaim();
+  // Returns false if the disk has no room for that.
+  bool FlushAll();
 
   rocksdb::DB& db_;
-  rocksdb::ColumnFamilyHandle& family_;
+  const std::vector<rocksdb::ColumnFamilyHandle*> families_;
+  rocksdb::ColumnFamilyHandle& family_;  // This is `data`.
   std::function<bool()> has_failed_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::optional<std::pair<Bytes, Bytes>> range_;
   bool are_blobs_due_ = false;
+  bool is_reclaim_due_ = false;
+  std::uint64_t free_bytes_ = 0;
+  std::chrono::steady_clock::time_point reclaims_until_;
+  std::chrono::steady_clock::time_point next_reclaim_;
   std::uint64_t notes_ = 0;
   bool is_paused_ = false;
   bool is_compacting_ = false;

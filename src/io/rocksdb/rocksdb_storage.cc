@@ -76,9 +76,9 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
   const rocksdb::Status status = OpenDatabase(storage->db_, database, options.path,
                                               ColumnFamilies(options), &storage->families_);
   if (!status.ok()) return OpenFailed(options.path, status);
-  storage->compactor_ =
-      std::make_unique<ManualCompactor>(*storage->db_, *storage->Family(Column::kData),
-                                        [watch = storage->watch_] { return watch->has_failed(); });
+  storage->compactor_ = std::make_unique<ManualCompactor>(
+      *storage->db_, std::span(storage->families_).first(kColumnCount),
+      [watch = storage->watch_] { return watch->has_failed(); });
   storage->watch_->TellCompactions(storage->compactor_.get());
   std::uint64_t blob_files = 0;
   storage->db_->GetAggregatedIntProperty(rocksdb::DB::Properties::kNumBlobFiles, &blob_files);
@@ -277,6 +277,14 @@ Result<bool> RocksdbStorage::Recover() {
   const bool has_recovered = !watch_->has_failed();
   compactor_->SetPaused(!has_recovered);
   return has_recovered;
+}
+
+void RocksdbStorage::NoteFreeSpace(std::uint64_t free_bytes, bool is_low) {
+  compactor_->NoteFreeSpace(free_bytes, is_low);
+}
+
+bool RocksdbStorage::IsReclaiming() const {
+  return compactor_->IsReclaiming();
 }
 
 std::vector<RocksdbStorage::Table> RocksdbStorage::Tables() const {

@@ -94,6 +94,11 @@ class RocksdbStorage final : public Storage {
   // The table and blob files that are in use. Any thread may ask.
   std::vector<Table> Tables() const;
 
+  // While space is low, and for a while after, garbage is compacted away in steps that fit into it.
+  void NoteFreeSpace(std::uint64_t free_bytes, bool is_low);
+  // Whether such a step is running. It takes space until it ends.
+  bool IsReclaiming() const;
+
   // Evicts what no longer fits. Any thread may call this.
   void ResizeCache(std::size_t bytes) const;
   std::size_t CachedBytes() const;

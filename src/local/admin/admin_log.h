@@ -38,6 +38,7 @@ class AdminLog final : public Part {
   // A misdirected command is not logged here. The process that it reaches next logs it.
   void Serve(Moment now, RequestTag tag, const api::AdminLogCommand& command, const Run& run,
              const IsMisdirected& is_misdirected = {});
+  void Note(Moment now, const api::AdminAction& action) { recorder_.Note(now, action); }
   void Flush();
   void OnReplies(std::vector<Answer>& replies);
 

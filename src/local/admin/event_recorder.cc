@@ -90,6 +90,17 @@ void EventRecorder::Begin(Moment now, RequestTag tag, const api::Caller& caller,
   running_.emplace(tag, std::move(running));
 }
 
+void EventRecorder::Note(Moment now, const api::AdminAction& action) {
+  const api::AdminEvent event{action.on_success,
+                              EpochMilliseconds(now.wall),
+                              {},
+                              ring_.topology().NameOf(ring_.self()),
+                              action.name,
+                              action.detail,
+                              {}};
+  Publish({NextId(now), event}, NameOf(event.outcome));
+}
+
 void EventRecorder::End(const Answer& answer) {
   Running& running = answered_.emplace_back(std::move(running_.extract(answer.tag).mapped()));
   running.after = answer.after;

@@ -22,6 +22,8 @@ class EventRecorder {
       : ring_(ring), gossip_(gossip), log_(log), boot_id_(boot_id) {}
 
   void Begin(Moment now, RequestTag tag, const api::Caller& caller, const api::AdminAction& action);
+  // Logs what the system has done by itself.
+  void Note(Moment now, const api::AdminAction& action);
   bool Awaits(RequestTag tag) const { return running_.contains(tag); }
   // Requires Awaits(answer.tag).
   void End(const Answer& answer);

@@ -1,6 +1,7 @@
 #include "local/coordinator/range_coordinator.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "local/coordinator/coordinator_options.h"
 #include "local/hints/stand_ins.h"
@@ -44,6 +45,12 @@ void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePag
 std::optional<RangePage> RangeCoordinator::ReadOwn(const RangeOrder& order) const {
   const topology::PreferenceList* const list = ring_.ListOf(order.partition);
   if (list == nullptr || !list->IsPrimary(self()) || replica_.Lacks(order.partition)) return {};
+  const auto can_read = [this](NodeId node) {
+    return liveness_.IsUp(node) && liveness_.HealthOf(node).CountsAsReplica();
+  };
+  if (liveness_.HealthOf(self()).is_disk_hung &&
+      std::cmp_greater_equal(std::ranges::count_if(list->Primaries(), can_read), order.r))
+    return {};
   if (auto live = order.wants_live_cells ? ReadLiveCells(order) : std::nullopt) return live;
   ReadRange range{0, order.partition, order.from, order.to, order.backward, order.rows_max};
   range.with_seen = order.with_seen;

@@ -12,6 +12,13 @@ Healthy HealthyOf(const topology::PreferenceList& list, const Liveness& liveness
   const auto is_alive = [&](NodeId node) {
     return node == self || liveness.StateOf(node) == PeerState::kAlive;
   };
+  if (!liveness.AreAllHealthy()) {
+    const auto fitness = [&](NodeId node) {
+      return liveness.HealthOf(node).FitnessFor(DiskRoom::kNone);
+    };
+    std::ranges::stable_sort(healthy.primaries, {}, fitness);
+    std::ranges::stable_sort(healthy.fallbacks, {}, fitness);
+  }
   std::ranges::stable_partition(healthy.primaries, is_alive);
   std::ranges::stable_partition(healthy.fallbacks, is_alive);
   return healthy;

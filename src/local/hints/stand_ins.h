@@ -5,7 +5,8 @@
 //     a sloppy write has 3 nodes to choose from, a strict one 1
 //
 // These are pure functions of a preference list and an opinion of who is alive. They return nodes
-// in the list's order, except that suspects come last. The node itself always counts as up.
+// in the list's order, except that unfit ones come late, and suspects last. The node itself always
+// counts as up.
 
 #pragma once
 

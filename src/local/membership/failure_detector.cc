@@ -58,15 +58,14 @@ void FailureDetector::Leave(Moment) {
 }
 
 // Peers of an earlier release could neither read it nor choose their sequencers by it.
-bool FailureDetector::SetStarved(bool is_starved) {
-  const bool may_tell = HasStarted() && own_.state != PeerState::kLeft &&
-                        ring_.Supports(Capability::kStarvationNotices);
-  if (!may_tell || own_.is_starved == is_starved) return false;
-  own_.is_starved = is_starved;
-  liveness_.SetStarved(own_.node, is_starved);
+void FailureDetector::SetHealth(Health health) {
+  if (!ring_.Supports(Capability::kHealthNotices))
+    health = {health.room, health.is_starved && ring_.Supports(Capability::kStarvationNotices)};
+  if (std::exchange(own_.health, health) == health) return;
+  liveness_.SetHealth({ring_.self().number}, health);
+  if (!HasStarted() || own_.state == PeerState::kLeft) return;
   ++own_.beat;
   Spread();
-  return true;
 }
 
 void FailureDetector::Heard(Moment now, NodeId node) {
@@ -210,14 +209,12 @@ bool FailureDetector::Merge(Moment now, NodeId from, const LiveEntry& entry) {
   } else if (entry.beat > peer.entry.beat) {
     peer.entry.beat = entry.beat;
     peer.entry.load = entry.load;
-    peer.entry.room = entry.room;
-    peer.entry.is_starved = entry.is_starved;
+    peer.entry.health = entry.health;
     peer.beat_at = now.monotonic;
     peer.phi.Beat(now.monotonic);
   }
-  liveness_.SetRoom(entry.node, peer.entry.room);
+  liveness_.SetHealth(entry.node, peer.entry.health);
   liveness_.SetIncarnation(entry.node, peer.entry.incarnation);
-  liveness_.SetStarved(entry.node, peer.entry.is_starved);
   MergeState(now, from, peer, entry);
   return false;
 }
@@ -322,7 +319,7 @@ std::vector<PeerView> FailureDetector::View(Instant now) const {
   std::vector<PeerView> view;
   for (const auto& [node, peer] : peers_) {
     view.push_back({node, peer.entry.state, peer.entry.incarnation, peer.entry.load,
-                    peer.entry.room, peer.phi.Phi(now), peer.phi.Silence(now)});
+                    peer.entry.health, peer.phi.Phi(now), peer.phi.Silence(now)});
   }
   return view;
 }
@@ -347,8 +344,9 @@ void FailureDetector::DescribePeer(const PeerView& peer, api::Report& report) co
   report.Show({"peers", name, "state"}, NameOf(peer.state));
   report.Show({"peers", name, "incarnation"}, peer.incarnation);
   report.Show({"peers", name, "requests_waiting"}, peer.load);
-  report.Show({"peers", name, "disk_room"}, NameOf(peer.room));
-  report.Show({"peers", name, "starved"}, liveness_.IsStarved(peer.node));
+  report.Show({"peers", name, "disk_room"}, NameOf(peer.health.room));
+  report.Show({"peers", name, "starved"}, peer.health.is_starved);
+  report.Show({"peers", name, "counts_as_replica"}, peer.health.CountsAsReplica());
   report.Show({"peers", name, "silent_ms"}, Milliseconds(peer.silence));
   report.Show({"peers", name, "phi"}, peer.phi);
   const api::Report::Labels labels{{"peer", name}};
@@ -360,7 +358,7 @@ void FailureDetector::DescribePeer(const PeerView& peer, api::Report& report) co
   report.Seconds("peer_silent_seconds", "Time since the peer was last heard from.", peer.silence,
                  labels);
   report.Gauge("peer_disk_room", "Free disk space reported by the peer: 0 plenty, 1 low, 2 none.",
-               static_cast<std::uint64_t>(peer.room), labels);
+               LevelOf(peer.health.room), labels);
   report.Gauge("peer_requests_waiting", "Queued requests reported by the peer.", peer.load, labels);
 }
 

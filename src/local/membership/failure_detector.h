@@ -54,7 +54,7 @@ struct PeerView {
   PeerState state = PeerState::kAlive;
   std::uint32_t incarnation = 0;  // 0: never heard
   std::uint32_t load = 0;
-  DiskRoom room = DiskRoom::kPlenty;
+  Health health{};
   double phi = 0;
   Duration silence{};
 };
@@ -77,9 +77,10 @@ class FailureDetector final : public Part {
   void Leave(Moment now);
 
   void SetLoad(std::size_t waiting) { own_.load = static_cast<std::uint32_t>(waiting); }
-  void SetRoom(DiskRoom room) { own_.room = room; }
-  // Returns whether that is news, which the peers are then told at once.
-  bool SetStarved(bool is_starved);
+  // The peers are told of a change at once, as far as the system's format can say it.
+  void SetHealth(Health health);
+  // This is what the peers are told of this node.
+  const LiveEntry& own() const { return own_; }
   // Call this for any message of the peer: it shows that the peer is alive.
   void Heard(Moment now, NodeId node);
   void OnGossip(Moment now, NodeId from, const LiveGossip& gossip);

@@ -4,8 +4,7 @@
 //
 // While it measures, it sets short timers and adds up how late they come, less the CPU time that
 // the thread has used meanwhile. So a node that is only busy is not starved, and neither is one
-// that has stood still once. The failure detector tells the peers, and all nodes then prefer other
-// sequencers (node/requests/sequencer_choice.h).
+// that has stood still once.
 
 #pragma once
 

@@ -66,5 +66,13 @@ void BundleByPeer(std::vector<Outgoing>& messages) {
   messages.resize(kept);
 }
 
+void AddressTo(Addressee addressee, Bytes& body) {
+  if (addressee.empty()) return;
+  if (Bundle::IsOne(body)) return EncodeTo(body, addressee);
+  Bundle bundle{.addressee = addressee};
+  bundle.bodies.push_back(std::move(body));
+  body = Pack(bundle);
+}
+
 }  // namespace local
 }  // namespace meridian

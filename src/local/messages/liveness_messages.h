@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/codec.h"
-#include "base/disk_room.h"
+#include "base/health.h"
 #include "base/ids.h"
 #include "local/messages/message.h"
 
@@ -42,15 +42,16 @@ struct LiveEntry {
   std::uint32_t load = 0;  // requests that wait there
   PeerState state = PeerState::kAlive;
   bool accused = false;  // the sender itself has found it silent
-  DiskRoom room = DiskRoom::kPlenty;
-  bool is_starved = false;  // Only compact entries have this, and only from format 4 on.
+  // Only compact entries have more of this than the level of its room.
+  Health health{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(node, term, beat, incarnation, load, state, accused, room);
+    std::uint8_t level = LevelOf(health.room);
+    archive(node, term, beat, incarnation, load, state, accused, level);
     if constexpr (Archive::is_loading::value) {
       codec::Require(state <= PeerState::kLeft, "unknown state of a peer");
-      codec::Require(room <= DiskRoom::kNone, "unknown room of a disk");
+      health.room = RoomAt(level, false);
     }
   }
 
@@ -59,25 +60,37 @@ struct LiveEntry {
   void SerializeCompactly(Archive& archive, std::uint32_t before) {
     constexpr unsigned kAccused = 4;
     constexpr unsigned kRoom = 8;
-    constexpr unsigned kStarved = 32;
+    constexpr unsigned kStarved = 32;  // This came with format 4, and the rest with format 5.
+    constexpr unsigned kDiskSlow = 64;
+    constexpr unsigned kDiskHung = 128;
+    constexpr unsigned kUnfilled = 256;
+    constexpr unsigned kScarce = 512;
     std::int64_t later = std::int64_t{incarnation} - before;
     std::uint64_t refutations = term - (std::uint64_t{incarnation} << kTermBits);
     unsigned flags = static_cast<unsigned>(state) + (accused ? kAccused : 0) +
-                     kRoom * static_cast<unsigned>(room) + (is_starved ? kStarved : 0);
+                     kRoom * LevelOf(health.room) + (health.is_starved ? kStarved : 0) +
+                     (health.is_disk_slow ? kDiskSlow : 0) + (health.is_disk_hung ? kDiskHung : 0) +
+                     (health.is_unfilled ? kUnfilled : 0) +
+                     (health.room == DiskRoom::kScarce ? kScarce : 0);
     archive(node, later, refutations, beat, load, flags);
     if constexpr (Archive::is_loading::value) {
       codec::Require(later >= -std::int64_t{before} && later <= UINT32_MAX - before,
                      "no such start");
-      is_starved = (flags & kStarved) != 0;
-      flags &= ~kStarved;
-      codec::Require(flags / kRoom <= static_cast<unsigned>(DiskRoom::kNone),
-                     "unknown room of a disk");
+      codec::Require(flags < 2 * kScarce, "unknown health of a peer");
+      const auto has = [flags](unsigned flag) { return (flags & flag) != 0; };
       incarnation = static_cast<std::uint32_t>(before + later);
       term = (std::uint64_t{incarnation} << kTermBits) + refutations;
       state = static_cast<PeerState>(flags % kAccused);
-      accused = (flags & kAccused) != 0;
-      room = static_cast<DiskRoom>(flags / kRoom);
+      accused = has(kAccused);
+      health = {RoomAt(flags % kStarved / kRoom, has(kScarce)), has(kStarved), has(kDiskSlow),
+                has(kDiskHung), has(kUnfilled)};
     }
+  }
+
+  static DiskRoom RoomAt(unsigned level, bool is_scarce) {
+    constexpr unsigned kLast = LevelOf(DiskRoom::kNone);
+    codec::Require(is_scarce ? level == kLast : level <= kLast, "unknown room of a disk");
+    return level == kLast && !is_scarce ? DiskRoom::kNone : static_cast<DiskRoom>(level);
   }
 };
 

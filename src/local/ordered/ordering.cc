@@ -164,6 +164,12 @@ void Ordering::OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) {
   for (const auto& [partition, sequencer] : active_) sequencer->OnPrefetched(ids);
 }
 
+void Ordering::GiveUpParked(const std::function<bool(crdt::PartitionKey)>& has_fitter_replica) {
+  for (const auto& [partition, sequencer] : active_) {
+    if (has_fitter_replica(partition)) sequencer->GiveUpParked();
+  }
+}
+
 void Ordering::FollowView(Moment now) {
   learner_.FollowView(now);
   slot_voter_.EraseReleased();
@@ -202,6 +208,8 @@ void Ordering::LookAtVotes(Moment now) {
 // An open vote may have been answered, so even a region that serves no more finishes it.
 void Ordering::Recover(Moment now, crdt::PartitionKey partition) {
   if (active_.contains(partition) || !replica_.HasStarted() || replica_.IsReadOnly()) return;
+  // The rows may well have come, and wait for this disk. A takeover would only disturb the peers.
+  if (liveness_.HealthOf({ring_.self().number}).is_disk_hung) return;
   if (MayPropose(replica_, partition) || replica_.open_votes().DotsOf(partition) != nullptr) {
     Activate(partition).Recover(now.monotonic + kRecoveryPatience);
   }

@@ -55,6 +55,8 @@ class Ordering final : public Part {
   // False if the rows were not sent from here.
   bool OnReplicateAck(NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to) override;
+  // Fails the orders that wait for the disk, in the partitions that pass the test.
+  void GiveUpParked(const std::function<bool(crdt::PartitionKey)>& has_fitter_replica);
   void FollowView(Moment now) override;
   void OnPrefetched(Moment now, const std::vector<std::uint64_t>& ids) override;
   void Tick(Moment now) override;

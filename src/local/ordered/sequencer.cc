@@ -393,6 +393,11 @@ void Sequencer::OnPrefetched(const std::vector<std::uint64_t>& ids) {
   if (!parked_.empty()) PutBack(parked_.TakeReady(ids));
 }
 
+void Sequencer::GiveUpParked() {
+  for (const auto& item : parked_.TakeLanesWith([](std::uint64_t) { return true; }))
+    context_.Fail(item.work, BatchStatus::kNotReady);
+}
+
 bool Sequencer::Syncs(const std::vector<crdt::RowUpdate>& rows) const {
   return std::ranges::any_of(rows, [&](const crdt::RowUpdate& update) {
     return context_.ring.topology().Syncs(update.key.space);

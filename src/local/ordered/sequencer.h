@@ -97,6 +97,8 @@ class Sequencer {
   bool OnReplicateAck(NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to);
   void OnPrefetched(const std::vector<std::uint64_t>& ids);
+  // Fails the orders that wait for the disk, so that another replica can be asked.
+  void GiveUpParked();
   void FollowView();
   void Tick(Moment now);
   Instant NextDeadline() const;

@@ -32,7 +32,7 @@ void ReadRepair::Tick(Instant now) {
       const auto rehearse = [&] { replica_.RehearseApply(message.rows.front().key); };
       if (node.value == ring_.self().number && ReadGate().Try(turn_, rehearse)) {
         // On a full disk the row stays as it is, until catch-up finds it again.
-        if (!replica_.IsReadOnly()) replica_.Apply(message.rows.front());
+        if (replica_.TakesCopies()) replica_.Apply(message.rows.front());
       } else {
         turn_.Send(ring_.Process(node), body);
       }

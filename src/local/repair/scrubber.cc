@@ -160,7 +160,17 @@ void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {
 }
 
 void Scrubber::CloseLeavesBelow(crdt::PartitionKey key, std::size_t leaf) {
+  static constexpr std::size_t kBranch = MerkleTree::kLeavesPerBranch;
+  std::optional<SummedTrees> trees;
   for (; leaf_ < leaf; ++leaf_) {
+    // Most branches of a small store have no rows. Like an audit, this trusts their sums.
+    if (leaf_ % kBranch == 0 && leaf - leaf_ >= kBranch && sums_ == crdt::Sums{} && !unreadable_) {
+      if (!trees) trees = replica_.trees().Compared(key, crdt::TtlScope::StoredOnly());
+      if (trees->branch(leaf_ / kBranch) == 0) {
+        leaf_ += kBranch - 1;
+        continue;
+      }
+    }
     if (unreadable_ || !replica_.trees().LeafMatches(key, leaf_, sums_)) {
       deviating_.push_back({key, static_cast<std::uint16_t>(leaf_)});
     }

@@ -219,6 +219,7 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
   if (changed) {
     if (!update.key.element.empty() && stored.context.empty() && on_new_) on_new_(storage_key);
     if (on_change_) on_change_(storage_key);
+    if (on_value_) on_value_(key, token, update.key, joined);
     const std::size_t versions = ConcurrentIn(joined);
     if (versions > 1 && versions > ConcurrentIn(stored)) ++counters_.conflicts;
     if (!update.key.element.empty()) TellOfElement(storage_key, stored, joined);

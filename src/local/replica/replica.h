@@ -21,6 +21,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/disk_room.h"
 #include "base/read_gate.h"
 #include "crdt/row_update.h"
 #include "local/replica/counter_sums.h"
@@ -149,15 +150,22 @@ class Replica {
                                             const crdt::Row& after)>;
   void WatchElements(ElementWatcher watcher) { element_watchers_.push_back(std::move(watcher)); }
 
+  // Is called with what each write leaves in its row.
+  using ValueWatcher =
+      std::function<void(crdt::PartitionKey, Token, const crdt::RowKey&, const crdt::Row&)>;
+  void WatchValues(ValueWatcher watcher) { on_value_ = std::move(watcher); }
+
   // Rows that were found unreadable since the last call.
   bool HasUnreadable() const { return !unreadable_.empty(); }
   std::set<Bytes> TakeUnreadable() { return std::exchange(unreadable_, {}); }
 
+  void SetRoom(DiskRoom room) { room_ = room; }
   // The disk is full: nothing may be written that need not be.
-  void SetReadOnly(bool read_only) { read_only_ = read_only; }
-  bool IsReadOnly() const { return read_only_; }
+  bool IsReadOnly() const { return room_ == DiskRoom::kNone; }
+  // Whether there is room for the values that other replicas have.
+  bool TakesCopies() const { return room_ < DiskRoom::kScarce; }
   // What is sent after that batch waits until a full disk has room, and would pile up.
-  bool WaitsForRoom(BatchId after) const { return read_only_ && after != BatchId{}; }
+  bool WaitsForRoom(BatchId after) const { return IsReadOnly() && after != BatchId{}; }
   // Begins with one partition more; see PartitionLog::Add.
   void Keep(crdt::PartitionKey key, bool from_nothing = false);
   // Erases what is derived from the rows of a partition that the log has forgotten.
@@ -212,7 +220,8 @@ class Replica {
   std::function<void(const Bytes&)> on_new_;
   std::function<void(const Bytes&)> on_change_;
   ReplicaCounters counters_;
-  bool read_only_ = false;
+  ValueWatcher on_value_;
+  DiskRoom room_ = DiskRoom::kPlenty;
 };
 
 }  // namespace meridian::local

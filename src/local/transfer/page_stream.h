@@ -28,7 +28,7 @@ constexpr bool IsRefillId(std::uint64_t id) {
 
 // What a node can take in.
 struct PageIntake {
-  bool IsOpen(const Replica& replica) const { return !replica.IsReadOnly() && !is_stalled(); }
+  bool IsOpen(const Replica& replica) const { return replica.TakesCopies() && !is_stalled(); }
 
   std::size_t window_bytes = FillWindow::kBytesMax;
   std::function<bool()> is_stalled = [] { return false; };  // Then pages wait.

@@ -12,6 +12,8 @@ constexpr Duration kBurst = std::chrono::milliseconds(20);
 constexpr int kRest = 8;
 constexpr Duration kHarmlessDelay = std::chrono::milliseconds(1);  // An idle node varies so much.
 constexpr Duration kRestMost = std::chrono::milliseconds(200);
+// Without a page for so long, nobody can say how much time is left.
+constexpr Duration kFillStandsStillAfter = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -268,7 +270,8 @@ ReceiveProgress PartitionReceiver::Progress(Moment now) const {
   }
   // All rows may be there while the last words of a second source are awaited.
   progress.share = std::min(0.99, done / static_cast<double>(added_));
-  if (progress.share > 0) {
+  const bool is_moving = now.monotonic - std::max(not_before_, began_) < kFillStandsStillAfter;
+  if (progress.share > 0 && is_moving) {
     const double seconds = std::chrono::duration<double>(progress.elapsed).count();
     const double left = seconds * (1 - progress.share) / progress.share;
     progress.left = std::chrono::duration_cast<Duration>(std::chrono::duration<double>(left));

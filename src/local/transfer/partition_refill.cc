@@ -252,7 +252,7 @@ Instant PartitionRefill::NextDeadline() const {
 
 bool PartitionRefill::IsMoving(Moment now, ProcessId source) const {
   return HasStreams() && now.monotonic - moved_at_ < kRefillIsStuckAfter &&
-         !replica_.IsReadOnly() &&
+         replica_.TakesCopies() &&
          CountRepeating(source, IsPeer(source) ? 1 : kRepeatsOfLostSource) == 0;
 }
 

@@ -7,13 +7,28 @@
 #include "types/entry_reader.h"
 
 namespace meridian::node {
+namespace {
 
-std::optional<api::ClientAnswer> ObjectionOfRestore(types::HomeSlot& slot) {
-  const types::HomeTerms& terms = slot.terms();
-  if (slot.rows().Read(terms.database.space, terms.layout.ControlRow()).value != kControlOfARestore)
-    return std::nullopt;
-  return Refused(api::Status::kUnavailable,
-                 "it is being restored from a backup; if that has stopped, run it again");
+constexpr const char* kClosedForRestore =
+    "it is being restored from a backup, or has yet to be; see `meridian home status`";
+
+bool IsClosed(types::HomeSlot& slot, NamespaceId space, const AwaitedDatabases& awaited) {
+  const types::HomeLayout& layout = slot.terms().layout;
+  const std::optional<Bytes>& control = slot.rows().Read(space, layout.ControlRow()).value;
+  if (control) return *control == kControlOfARestore;
+  return awaited.Has(space) && !slot.rows().Read(space, layout.RestoreRow()).value;
+}
+
+}  // namespace
+
+std::optional<api::ClientAnswer> ObjectionOfRestore(types::HomeSlot& slot,
+                                                    const AwaitedDatabases& awaited) {
+  if (!IsClosed(slot, slot.terms().database.space, awaited)) return std::nullopt;
+  return Refused(api::Status::kUnavailable, kClosedForRestore);
+}
+
+bool IsObjectionOfRestore(const api::ClientAnswer& answer) {
+  return answer.message == kClosedForRestore;
 }
 
 std::optional<api::HomeDatabaseState> StateOfDatabase(const std::optional<Bytes>& control) {
@@ -62,7 +77,9 @@ void HomeBackupRun::DescribeStored() {
   }
   for (const topology::Namespace& space : topology_.namespaces) {
     if (space.placement != placement_) continue;
-    const auto state = StateOfDatabase(Stored({placement_, space.id, layout_.ControlRow(), {}}));
+    auto state = StateOfDatabase(Stored({placement_, space.id, layout_.ControlRow(), {}}));
+    if (state && awaited_.Has(space.id))
+      state->is_being_restored |= IsClosed(slot_, space.id, awaited_);
     // A restore may replace a database whose control row is damaged.
     result_.databases.emplace_back(space.id, state.value_or(api::HomeDatabaseState{.keys = 1}));
     if (step_.kind != api::HomeBackupStep::Kind::kRead) continue;

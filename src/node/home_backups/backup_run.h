@@ -6,23 +6,28 @@
 #include "api/home_backup.h"
 #include "local/replica/local_rows.h"
 #include "node/home_backups/row_journals.h"
+#include "node/standbys/awaited_databases.h"
 #include "types/home/home_slot.h"
 
 namespace meridian::node {
 
-// Returns the refusal of a client's request while its database is being restored.
-std::optional<api::ClientAnswer> ObjectionOfRestore(types::HomeSlot& slot);
+// Returns the refusal of a client's request while its database is closed for a restore.
+std::optional<api::ClientAnswer> ObjectionOfRestore(types::HomeSlot& slot,
+                                                    const AwaitedDatabases& awaited);
+bool IsObjectionOfRestore(const api::ClientAnswer& answer);
 
 class HomeBackupRun {
  public:
   // All of these must outlive this object. The run writes to the slot's rows.
   HomeBackupRun(const api::HomeBackupStep& step, const topology::Topology& topology,
-                PlacementId placement, local::LocalRows& rows, types::HomeSlot& slot)
+                PlacementId placement, local::LocalRows& rows, types::HomeSlot& slot,
+                const AwaitedDatabases& awaited)
       : step_(step),
         topology_(topology),
         placement_(placement),
         rows_(rows),
         slot_(slot),
+        awaited_(awaited),
         layout_(slot.terms().layout) {}
 
   // `journal` is null if the step writes.
@@ -55,6 +60,7 @@ class HomeBackupRun {
   const PlacementId placement_;
   local::LocalRows& rows_;
   types::HomeSlot& slot_;
+  const AwaitedDatabases& awaited_;
   const types::HomeLayout& layout_;
   api::HomeBackupResult result_;
 };

@@ -120,20 +120,31 @@ types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId p
 
 api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::Topology& topology,
                                 PlacementId placement, local::LocalRows& rows,
-                                types::HomeSlot& slot, const RowJournal* journal) {
+                                types::HomeSlot& slot, const HomeOrderTerms& given) {
   const Result<api::HomeBackupStep> step = api::HomeBackupStepIn(transact);
-  if (!step || step->Writes() != transact.writes) {
+  if (!step || step->Writes() != transact.writes ||
+      step->kind == api::HomeBackupStep::Kind::kAwait) {
     return Refused(api::Status::kBadRequest, "the step of the backup is damaged");
   }
-  return HomeBackupRun(*step, topology, placement, rows, slot).Run(journal);
+  return HomeBackupRun(*step, topology, placement, rows, slot, given.awaited)
+      .Run(given.journal.get());
 }
 
 }  // namespace
 
+std::string WhyHomeHasNoRoom(Instant now, const topology::Ring& ring, local::Shortage shortage,
+                             const homelog::Member* member) {
+  if (shortage.room != DiskRoom::kPlenty)
+    return RoomObjection(ring, shortage, api::Put{}).value().message;
+  const RegionId full = member == nullptr ? RegionId{} : member->memory().StandbyOutOfSpace(now);
+  if (full == RegionId{}) return {};
+  return "the disks of its standby " + member->memory().settings.NameOf(full) +
+         " are nearly full: new values are refused, reads and deletes continue";
+}
+
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
-                                  std::shared_ptr<const homelog::Member> member,
-                                  std::shared_ptr<const RowJournal> journal) {
+                                  HomeOrderTerms given) {
   local::BatchOrder order;
   // Requests with different first keys do not wait for each other's reads from the disk.
   order.keys.push_back({space.placement,
@@ -143,14 +154,13 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
   order.may_write = step.writes;
   order.spans_partition = true;
   order.decide_locally = [&ring, &options, id = space.id, step = std::move(step),
-                          member = std::move(member),
-                          journal = std::move(journal)](Moment now, local::LocalRows& rows, bool) {
+                          given = std::move(given)](Moment now, local::LocalRows& rows, bool) {
     const topology::Topology& topology = ring.topology();
     const topology::Namespace& own = *topology.FindNamespace(id);
     local::RangeDecision decided;
     decided.decision.only_reads = !step.writes;
     std::optional<LoggedRequest> logged;
-    if (member) logged.emplace(*member, rows, topology, own.placement);
+    if (given.member) logged.emplace(*given.member, rows, topology, own.placement);
     std::optional<api::ClientAnswer> refusal = logged ? logged->Refusal(now) : std::nullopt;
     // The home may have got a log while this order waited.
     if (!logged && topology.HomeOf(own)->HasLog()) refusal = api::HomeRedirect({}, "it has a log");
@@ -161,15 +171,12 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
     types::HomeTerms terms{LayoutOfHome(topology, own.placement), InfoOfDatabase(topology, own),
                            now.wall, topology.limits.key_bytes, topology.limits.value_bytes};
     terms.notes_writes = logged.has_value();
-    if (options.Room() != DiskRoom::kPlenty) {
-      terms.why_no_room = RoomObjection(ring, options.Room(), api::Put{}).value().message;
-    }
+    terms.why_no_room = WhyHomeHasNoRoom(now.monotonic, ring, given.shortage, given.member.get());
     SequencersCopy copy(rows, topology, own.placement);
     types::HomeSlot slot(copy, std::move(terms));
     if (api::IsHomeBackupStep(step)) {
-      decided.decision.result =
-          RunBackupStep(step, topology, own.placement, rows, slot, journal.get());
-    } else if (auto objection = ObjectionOfRestore(slot)) {
+      decided.decision.result = RunBackupStep(step, topology, own.placement, rows, slot, given);
+    } else if (auto objection = ObjectionOfRestore(slot, given.awaited)) {
       decided.decision.result = *std::move(objection);
     } else {
       decided.decision.result = options.interpreter(step, now, slot);

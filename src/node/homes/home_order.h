@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "api/command.h"
+#include "local/membership/shortage.h"
 #include "local/ordered/ordered_batch.h"
 #include "node/requests/machine_options.h"
 #include "topology/ring.h"
@@ -15,14 +16,24 @@ class Member;
 
 namespace meridian::node {
 
+class AwaitedDatabases;
 class RowJournal;
 
-// The order has neither ticket nor times. Requires a namespace of a home. The ring and the options
-// outlive it. `member` is null unless the home has a log, and `journal` unless the step reads for a
-// backup.
+struct HomeOrderTerms {
+  std::shared_ptr<const homelog::Member> member;  // This is null unless the home has a log.
+  std::shared_ptr<const RowJournal> journal;      // This is null unless it reads for a backup.
+  const AwaitedDatabases& awaited;
+  local::Shortage shortage;
+};
+
+// Returns why the home refuses new values, or an empty text. `member` is null without a log.
+std::string WhyHomeHasNoRoom(Instant now, const topology::Ring& ring, local::Shortage shortage,
+                             const homelog::Member* member);
+
+// The order has neither ticket nor times. Requires a namespace of a home. All that is referred to
+// outlives it.
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
-                                  std::shared_ptr<const homelog::Member> member,
-                                  std::shared_ptr<const RowJournal> journal);
+                                  HomeOrderTerms given);
 
 }  // namespace meridian::node

@@ -81,7 +81,7 @@ void HomeRequests::Add(Moment now, std::optional<RequestTag> tag, api::Transact 
     step.ticket.lane = lanes.Take();
     step.ticket.delivered = lanes.delivered(step.ticket.lane);
   }
-  Request request{tag, std::move(step), space, now.monotonic + patience};
+  Request request{tag, std::move(step), space, now.monotonic, now.monotonic + patience};
   if (timeout_ms != 0) timers_.Arm(request.give_up_at, last_number_);
   Try(now, requests_.emplace(last_number_, std::move(request)).first);
 }
@@ -191,6 +191,7 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
 void HomeRequests::Succeed(Moment now, RequestMap::iterator at, Bytes answer, std::uint64_t owed) {
   const Request& request = at->second;
   const std::uint32_t lane = request.step.ticket.lane;
+  unanswered_.erase(request.space);
   if (owed != 0) {
     owed_[owed] = {request.space, lane};
     owed_timers_.Arm(now.monotonic + kOwedAtMost, owed);
@@ -245,9 +246,11 @@ void HomeRequests::Tick(Moment now) {
     const Request& request = at->second;
     if (now.monotonic >= request.give_up_at) {
       if (request.tag) ++given_up_;
-      const std::string why = "the home of namespace '" + request.step.space +
-                              "' has not answered" +
-                              (request.last_failure.empty() ? "" : ": " + request.last_failure);
+      if (request.IsOverdue(now.monotonic))
+        unanswered_[request.space] = {now.monotonic, request.last_failure};
+      const std::string why =
+          "the home of namespace '" + request.step.space + "' has not answered" +
+          (request.last_failure.empty() ? "" : " (" + request.last_failure + ')');
       Fail(now, at, Refused(api::Status::kUnavailable, why), true);
     } else if (now.monotonic >= request.try_at) {
       Try(now, at);
@@ -268,7 +271,23 @@ std::size_t HomeRequests::waiting() const {
   return count;
 }
 
-void HomeRequests::Describe(api::Report& report) const {
+// Whatever the cause is, status tells of it here.
+void HomeRequests::Describe(Moment now, api::Report& report) const {
+  auto overdue = unanswered_;
+  for (const auto& [id, request] : requests_) {
+    if (request.IsOverdue(now.monotonic))
+      overdue[request.space] = {now.monotonic, request.last_failure};
+  }
+  for (const auto& [id, last] : overdue) {
+    const topology::Namespace* const space = ring_.topology().FindNamespace(id);
+    if (space == nullptr || now.monotonic - last.first > 2 * api::kProblemAfter) continue;
+    report.Problem("namespace " + space->name,
+                   "clients in " + ring_.region().name + " get no answer from the home of " +
+                       space->name + ": " +
+                       (last.second.empty() ? "its region is down, or the link to it is cut or "
+                                              "full; see `meridian home status`"
+                                            : last.second));
+  }
   report.Counter("home_requests_total", "Requests of this node's Redis clients to homes.", begun_);
   report.Counter("home_repeats_total", "Further tries of requests to homes.", repeated_);
   report.Counter("home_requests_unanswered_total",

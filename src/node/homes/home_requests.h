@@ -54,7 +54,7 @@ class HomeRequests {
   const GatewayChoice& gateways() const { return gateways_; }
   void Tick(Moment now);
   Instant NextDeadline() const;
-  void Describe(api::Report& report) const;
+  void Describe(Moment now, api::Report& report) const;
 
   // This includes receipts that have to be settled before the process ends.
   std::size_t waiting() const;
@@ -64,6 +64,7 @@ class HomeRequests {
     std::optional<RequestTag> tag;  // One without only settles its lane.
     api::Transact step;
     NamespaceId space;
+    Instant began_at;
     Instant give_up_at;
     Instant try_at = kNever;
     std::uint32_t tries = 0;
@@ -74,6 +75,8 @@ class HomeRequests {
     bool is_unanswered = false;
     RegionId asked{};             // Its last distant try went there.
     std::uint32_t far_tries = 0;  // So many in a row did.
+
+    bool IsOverdue(Instant now) const { return tag && now - began_at >= api::kProblemAfter; }
   };
   using RequestMap = std::map<std::uint64_t, Request>;
   // Its client has the reply, or is about to get it.
@@ -104,6 +107,8 @@ class HomeRequests {
   std::map<RegionId, Instant> served_at_;     // A request to that region last succeeded then.
   std::map<NamespaceId, HomeLanes> lanes_;
   std::map<std::uint64_t, Owed> owed_;  // These are keyed by their requests' numbers.
+  // A request to each of these was given up then for that reason, and none has succeeded since.
+  std::map<NamespaceId, std::pair<Instant, std::string>> unanswered_;
   TimerQueue timers_;
   TimerQueue owed_timers_;
   std::vector<LocalTry> local_tries_;

@@ -5,7 +5,9 @@
 #include "api/home_backup.h"
 #include "api/loading.h"
 #include "api/request_rules.h"
+#include "node/home_backups/backup_run.h"
 #include "node/home_backups/row_journals.h"
+#include "node/homes/home_order.h"
 #include "node/region_loading.h"
 #include "node/standbys/home_logs.h"
 
@@ -41,7 +43,9 @@ std::unique_ptr<HomeLogs> HomeService::MakeLogs() {
                    host_.options.gauge, host_.options.chance, sequencers,
                    [this](Instant now) { return requests_.gateways().Candidates(now); },
                    [this] { return host_.tickets.Next(); }, has_loaded,
-                   [this] { return host_.loading.IsInDoubt(); }});
+                   [this] { return host_.loading.IsInDoubt(); }, awaited_,
+                   std::bind_front(&HomeService::FitnessOf, this),
+                   std::bind_front(&HomeService::HindranceOf, this)});
 }
 
 void HomeService::Leave() {
@@ -62,8 +66,19 @@ void HomeService::ServeBackup(Moment now, RequestTag tag, ByteView step, bool ma
     return host_.turn.Reply(
         tag, EncodedRefusal(api::Status::kBadRequest, "this is no such step of a home's backup"));
   }
+  if (decoded->kind == api::HomeBackupStep::Kind::kAwait) return Await(tag, decoded->spaces);
   const topology::Namespace* const space = ring_.topology().FindNamespace(decoded->spaces.front());
   Begin(now, tag, api::HomeStepOf(space == nullptr ? "" : space->name, *decoded));
+}
+
+void HomeService::Await(RequestTag tag, const std::vector<NamespaceId>& spaces) {
+  if (!host_.coordinator.IsReady())
+    return host_.turn.Reply(tag,
+                            EncodedRefusal(api::Status::kUnavailable, "this node is starting"));
+  for (const NamespaceId space : spaces) awaited_.Add(space, host_.turn);
+  logs_->FollowView();
+  host_.turn.Reply(tag, api::EncodeAnswer({.values = {Encode(api::HomeBackupResult{})}}),
+                   host_.turn.Barrier());
 }
 
 void HomeService::Begin(Moment now, RequestTag tag, api::Transact step) {
@@ -105,7 +120,10 @@ bool HomeService::IsOfOwnClient(const HomeOrigin& origin) const {
 void HomeService::Answer(const HomeOrigin& origin, Bytes answer) {
   const auto* const one = std::get_if<HomeTry>(&origin);
   if (one == nullptr) {
-    ended_sweeps_.push_back(std::get<HomeSweep>(origin).space);
+    const NamespaceId space = ended_sweeps_.emplace_back(std::get<HomeSweep>(origin).space);
+    const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
+    closed_.erase(space);
+    if (decoded && IsObjectionOfRestore(*decoded)) closed_.insert(space);
   } else if (IsOfOwnClient(origin)) {
     own_answers_.emplace_back(one->id, std::move(answer));
   } else {
@@ -130,6 +148,7 @@ void HomeService::OnDecided(Moment now, std::uint64_t id, api::ClientAnswer answ
 void HomeService::OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer answer,
                               const types::HomeEffects& effects) {
   for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
+  closed_.erase(effects.space);
   sweeper_.OnEffects(now, effects);
   std::optional<api::ClientAnswer> due =
       waiters_.OnDecided(now.monotonic, id, std::move(answer), effects);
@@ -174,8 +193,45 @@ Instant HomeService::NextDeadline() const {
 void HomeService::Describe(Moment now, api::Report& report) const {
   report.Gauge("home_waiters", "Blocked commands of all regions that wait at this sequencer.",
                waiters_.size());
-  requests_.Describe(report);
+  requests_.Describe(now, report);
   logs_->Describe(now, report);
+  for (const topology::Placement& home : ring_.topology().placements) {
+    const crdt::PartitionKey key{home.id, ring_.topology().PartitionOfHome(home.id)};
+    const std::string why = home.IsHome() && Leads(now, key) ? HindranceOf(now.monotonic, key) : "";
+    if (!why.empty()) report.Problem("home " + home.name, why);
+  }
+}
+
+local::Shortage HomeService::ShortageOf(crdt::PartitionKey partition) const {
+  const local::Shortage own{host_.options.Room(ring_), {ring_.self().number}};
+  const topology::PreferenceList* const list = ring_.ListOf(partition);
+  if (list == nullptr) return own;
+  return std::ranges::max(own, local::ShortageOfQuorum(*list, host_.liveness), {},
+                          &local::Shortage::room);
+}
+
+Fitness HomeService::FitnessOf(crdt::PartitionKey partition) const {
+  Health health = host_.liveness.HealthOf({ring_.self().number});
+  health.room = ShortageOf(partition).room;
+  health.is_unfilled = host_.coordinator.IsIncomplete(partition);
+  return health.fitness();
+}
+
+std::string HomeService::HindranceOf(Instant now, crdt::PartitionKey partition) const {
+  const std::string& name = ring_.topology().FindPlacement(partition.placement)->name;
+  std::string why =
+      WhyHomeHasNoRoom(now, ring_, ShortageOf(partition), logs_->FindMember(partition.placement));
+  if (host_.liveness.HealthOf({ring_.self().number}).is_disk_hung)
+    why = "the disk of " + ring_.topology().NameOf(ring_.self()) + " hangs";
+  if (!why.empty()) return "home " + name + " fails commands: " + why;
+  for (const NamespaceId id : closed_) {
+    const topology::Namespace* const space = ring_.topology().FindNamespace(id);
+    if (space != nullptr && space->placement == partition.placement)
+      why.append(why.empty() ? "" : ", ").append(space->name);
+  }
+  if (why.empty()) return {};
+  return "home " + name + " keeps " + why + " closed until `meridian restore BACKUP --home " +
+         name + "` has ended; `meridian home give-up " + name + "` goes on without those keys";
 }
 
 bool HomeService::Leads(Moment now, crdt::PartitionKey partition) const {

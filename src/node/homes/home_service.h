@@ -12,6 +12,8 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -25,6 +27,7 @@
 #include "node/requests/forwarder.h"
 #include "node/requests/machine_options.h"
 #include "node/requests/tickets.h"
+#include "node/standbys/awaited_databases.h"
 
 namespace meridian::node {
 
@@ -51,6 +54,7 @@ struct HomeServiceHost {
   Log& log;
   local::Coordinator& coordinator;
   local::Ordering& ordering;
+  const local::Liveness& liveness;
   const RegionLoading& loading;
   Forwarder& forwarder;
   Tickets& tickets;
@@ -65,7 +69,10 @@ class HomeService {
   explicit HomeService(HomeServiceHost host);
   ~HomeService();
 
-  void Start(Actor actor) { requests_.Start(actor); }
+  void Start(Actor actor) {
+    requests_.Start(actor);
+    awaited_.Load(host_.turn);
+  }
   // The process ends, so it leads no home from now on, and holds no blocked command.
   void Leave();
 
@@ -97,6 +104,7 @@ class HomeService {
 
   HomeRequests& requests() { return requests_; }
   HomeLogs& logs() { return *logs_; }
+  const AwaitedDatabases& awaited() const { return awaited_; }
   RowJournals& journals() { return *journals_; }
   // So many requests wait here for an element, and not for this node.
   std::size_t blocked() const { return waiters_.size(); }
@@ -108,10 +116,17 @@ class HomeService {
   void AdmitOwnTries(Moment now);
   void OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer answer,
                    const types::HomeEffects& effects);
+  void Await(RequestTag tag, const std::vector<NamespaceId>& spaces);
+  local::Shortage ShortageOf(crdt::PartitionKey partition) const;
+  // These two are those of HomeLogsHost.
+  Fitness FitnessOf(crdt::PartitionKey partition) const;
+  std::string HindranceOf(Instant now, crdt::PartitionKey partition) const;
   bool Leads(Moment now, crdt::PartitionKey partition) const;
 
   const HomeServiceHost host_;
   const topology::Ring& ring_;
+  AwaitedDatabases awaited_;
+  std::set<NamespaceId> closed_;  // The last sweep has found these closed for a restore.
   // These two are behind pointers, so that the users of a node need not compile their headers.
   const std::unique_ptr<HomeLogs> logs_;
   const std::unique_ptr<RowJournals> journals_;

@@ -89,21 +89,32 @@ bool Forwarder::IsSequencer(Moment now, const topology::PreferenceList& list, Ro
   return choice_.Best(now.monotonic, list, may_ask) == Self();
 }
 
+bool Forwarder::HasFitterPrimary(const KeyRequest& request) const {
+  if (liveness_.AreAllHealthy() || !ring_.Supports(Capability::kHealthNotices)) return false;
+  const DiskRoom needed = LeastRoomFor(request.command);
+  Health own = liveness_.HealthOf(Self());
+  own.is_unfilled = false;  // The caller knows whether it has this partition.
+  return std::ranges::any_of(request.list->Primaries(), [&](NodeId node) {
+    return liveness_.StateOf(node) == local::PeerState::kAlive &&
+           liveness_.HealthOf(node).FitnessFor(needed) < own.FitnessFor(needed);
+  });
+}
+
 // Who may run the request, best first: primaries that are up; for a sloppy one then the fallbacks
 // that are, this node perhaps among them.
 std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request) const {
   if (request.bound_to) return {*request.bound_to};
   if (request.route) return SequencersFor(now, *ring_.ListOf(request.partition), *request.route);
   local::Healthy healthy = local::HealthyOf(*ring_.ListOf(request.partition), liveness_, Self());
-  std::erase(healthy.primaries, Self());  // a primary only while it is being filled
+  std::erase(healthy.primaries, Self());  // It is a primary only while it is unfit.
   if (api::IsForAnyCopy(request.command) && !healthy.primaries.empty()) {
     const auto first = static_cast<std::ptrdiff_t>(request.turn % healthy.primaries.size());
     std::ranges::rotate(healthy.primaries, healthy.primaries.begin() + first);
   }
-  // Who has no room would refuse a new value.
-  if (LeastRoomFor(request.command) == DiskRoom::kPlenty) {
-    std::ranges::stable_partition(healthy.primaries,
-                                  [&](NodeId node) { return liveness_.HasRoom(node); });
+  if (!liveness_.AreAllHealthy()) {
+    std::ranges::stable_sort(healthy.primaries, {}, [&](NodeId node) {
+      return liveness_.HealthOf(node).FitnessFor(LeastRoomFor(request.command));
+    });
   }
   if (api::OnKeyOf(request.command).options.sloppy) {
     std::ranges::move(healthy.fallbacks, std::back_inserter(healthy.primaries));

@@ -76,6 +76,8 @@ class Forwarder {
   void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout, Route route = {});
   // Whether this node is the one to run a command for the partition's sequencer.
   bool IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const;
+  // Whether a primary is to pass on a request that needs no sequencer, because of its own disk.
+  bool HasFitterPrimary(const KeyRequest& request) const;
   SequencerChoice& choice() { return choice_; }
   void OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded);
   void OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused);

@@ -2,6 +2,7 @@
 
 #include "api/global_quorum.h"
 #include "api/request_rules.h"
+#include "api/room_refusal.h"
 #include "base/hash.h"
 #include "base/overloaded.h"
 #include "node/requests/write_condition.h"
@@ -54,16 +55,25 @@ bool IsOrdered(const api::KeyCommand& command) {
          api::WriteIn<api::Transact>(command) != nullptr;
 }
 
-std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, DiskRoom room,
+local::Shortage ShortageFor(const KeyRequest& request, local::Shortage own,
+                            const local::Liveness& liveness) {
+  if (liveness.AreAllHealthy() || !api::CanChangeData(request.command)) return own;
+  const topology::PreferenceList& list = *request.list;
+  const std::size_t asked = request.options().sloppy ? list.nodes.size() : list.primaries;
+  const local::Shortage of_copies =
+      IsOrdered(request.command)
+          ? local::ShortageOfQuorum(list, liveness)
+          : local::ShortageOfCopies(std::span(list.nodes).first(asked),
+                                    api::ReplicasAsked(request.options(), list.primaries),
+                                    liveness);
+  // What this node has told of its own disk may be a moment old.
+  return of_copies.room > own.room && of_copies.node != own.node ? of_copies : own;
+}
+
+std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, local::Shortage shortage,
                                                const api::KeyCommand& command) {
-  if (room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
-  return Refused(
-      api::Status::kUnavailable,
-      "the disk of " + ring.topology().NameOf(ring.self()) +
-          (room == DiskRoom::kLow ? " is nearly full: new values are refused, reads and deletes "
-                                    "continue; free disk space, or ask another node"
-                                  : " is full: nothing is written, reads continue; free disk "
-                                    "space, or ask another node"));
+  if (shortage.room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
+  return api::RoomRefusal(ring.topology().NameOf(ring.Process(shortage.node)), shortage.room);
 }
 
 DiskRoom LeastRoomFor(const api::KeyCommand& command) {
@@ -73,15 +83,15 @@ DiskRoom LeastRoomFor(const api::KeyCommand& command) {
                    [](const api::List&) { return DiskRoom::kNone; },
                    [](const api::GetCounter&) { return DiskRoom::kNone; },
                    [](const api::Put&) { return DiskRoom::kPlenty; },
-                   [](const api::Delete&) { return DiskRoom::kLow; },
+                   [](const api::Delete&) { return DiskRoom::kScarce; },
                    [](const api::Increment&) { return DiskRoom::kPlenty; },
-                   [](const api::Clear&) { return DiskRoom::kLow; },
+                   [](const api::Clear&) { return DiskRoom::kScarce; },
                    [](const api::WriteIf& write) {
-                     return write.value ? DiskRoom::kPlenty : DiskRoom::kLow;
+                     return write.value ? DiskRoom::kPlenty : DiskRoom::kScarce;
                    },
                    [](const api::Expire&) { return DiskRoom::kPlenty; },
                    // Each of its commands is judged as well.
-                   [](const api::Transact&) { return DiskRoom::kLow; },
+                   [](const api::Transact&) { return DiskRoom::kScarce; },
                },
                command);
 }

@@ -14,6 +14,7 @@
 #include "base/ports.h"
 #include "crdt/context_token.h"
 #include "crdt/row_key.h"
+#include "local/membership/shortage.h"
 #include "topology/ring.h"
 
 namespace meridian::node {
@@ -41,8 +42,11 @@ bool IsOrdered(const api::KeyCommand& command);
 // The least room on a disk with which a command is served. Deletes make room in the end, and so go
 // on while there is some for them.
 DiskRoom LeastRoomFor(const api::KeyCommand& command);
-// The refusal of a node whose disk has too little room for the command.
-std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, DiskRoom room,
+// Returns the disk that limits the request: this node's own, or that of a replica which it needs.
+local::Shortage ShortageFor(const KeyRequest& request, local::Shortage own,
+                            const local::Liveness& liveness);
+// Returns the refusal of a command for which that disk has too little room.
+std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, local::Shortage shortage,
                                                const api::KeyCommand& command);
 
 }  // namespace meridian::node

@@ -25,6 +25,7 @@
 #include "local/transfer/partition_bootstrap.h"
 #include "local/transfer/partition_handoff.h"
 #include "local/transfer/partition_receiver.h"
+#include "node/requests/eviction_options.h"
 #include "node/requests/loading_options.h"
 #include "topology/topology.h"
 
@@ -55,6 +56,7 @@ struct RingNodeOptions {
   local::LeafVerifierOptions verifying;
   local::LoserSweeperOptions losers;
   local::TypeSweeperOptions sweeps;
+  EvictionOptions eviction;
   local::SummaryOptions summaries;
   local::KeyIndexOptions key_index;
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
@@ -70,7 +72,12 @@ struct RingNodeOptions {
   Duration timeout_max = std::chrono::seconds(60);
   Duration checkpoint_interval = std::chrono::seconds(10);
 
-  DiskRoom Room() const { return gauge == nullptr ? DiskRoom::kPlenty : gauge->Room(); }
+  // Peers of an earlier release would go on sending new values to a scarce disk that votes.
+  DiskRoom Room(const topology::Ring& ring) const {
+    const DiskRoom room = gauge == nullptr ? DiskRoom::kPlenty : gauge->Room();
+    const bool is_unknown = room == DiskRoom::kScarce && !ring.Supports(Capability::kHealthNotices);
+    return is_unknown ? DiskRoom::kNone : room;
+  }
   bool IsStalled() const { return gauge != nullptr && gauge->IsStalled(); }
   DiskSpace Space() const { return gauge == nullptr ? DiskSpace{} : gauge->Space(); }
 };

@@ -30,6 +30,8 @@ std::string Reached(const topology::Topology& topology, const local::Outcome& ou
     names += (names.empty() ? "" : ", ") + topology.FindRegion(region)->name;
   }
   if (!names.empty()) names = "; no quorum of " + names + " answered in time";
+  if (names.empty() && outcome.reached >= outcome.needed)
+    return "not all replicas that it needs answered in time";
   return std::to_string(outcome.reached) + " of " + std::to_string(outcome.needed) +
          " replicas answered in time" + names;
 }

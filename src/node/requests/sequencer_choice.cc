@@ -47,11 +47,10 @@ bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
   return now < one.starting_until || (one.asked_at <= now - kSilent && one.excused_until <= now);
 }
 
-std::tuple<bool, bool, bool> SequencerChoice::RankOf(Instant now, NodeId node) const {
-  const bool is_starved = liveness_.IsStarved(node);
-  if (node == self_) return {IsSilent(now, node), !has_room_, is_starved};
-  return {IsSilent(now, node), !liveness_.HasRoom(node),
-          is_starved || liveness_.StateOf(node) != local::PeerState::kAlive};
+std::pair<bool, Fitness> SequencerChoice::RankOf(Instant now, NodeId node) const {
+  const Fitness told = liveness_.HealthOf(node).fitness();
+  const bool is_suspect = liveness_.StateOf(node) != local::PeerState::kAlive;
+  return {IsSilent(now, node), is_suspect ? std::max(told, Fitness::kSlow) : told};
 }
 
 std::vector<NodeId> SequencerChoice::Candidates(Instant now,

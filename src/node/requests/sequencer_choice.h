@@ -2,8 +2,9 @@
 //
 //     primaries [ 2 5 1 ]     2 was asked 300 ms ago and has said nothing since: [ 5 1 2 ]
 //
-// It must answer, have disk room and not be starved of CPU time. A takeover is always safe, so this
-// does not wait for the failure detector. All nodes go by the same order, and so they mostly agree.
+// It must answer, and no other that does may be fitter (base/health.h). A takeover is always safe,
+// so this does not wait for the failure detector. All nodes go by the same order, and so they
+// mostly agree.
 //
 // A peer that speaks again after such a silence may have run a long command, which the takeover has
 // made it lose. So a silence that begins soon after is excused, or it would lose that command again
@@ -14,7 +15,7 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/time.h"
@@ -42,7 +43,6 @@ class SequencerChoice {
   void OnStarted(NodeId peer);
   // The peer was sent something that it answers.
   void Asked(Instant now, NodeId peer);
-  void SetOwnRoom(bool has_room) { has_room_ = has_room; }
 
   bool IsQuiet(Instant now, NodeId peer) const;
   bool IsSilent(Instant now, NodeId peer) const;
@@ -63,7 +63,7 @@ class SequencerChoice {
  private:
   bool IsUp(NodeId node) const { return node == self_ || liveness_.IsUp(node); }
   // Lower is better. Among equals, the list's order decides.
-  std::tuple<bool, bool, bool> RankOf(Instant now, NodeId node) const;
+  std::pair<bool, Fitness> RankOf(Instant now, NodeId node) const;
 
   struct Peer {
     Instant heard_at = Instant::min();
@@ -75,7 +75,6 @@ class SequencerChoice {
 
   const local::Liveness& liveness_;
   const NodeId self_;
-  bool has_room_ = true;
   std::map<NodeId, Peer> peers_;
 };
 

@@ -8,6 +8,7 @@
 #include "local/collection/cut_budget.h"
 #include "local/messages/view_messages.h"
 #include "local/ordered/proposals.h"
+#include "node/home_backups/backup_run.h"
 #include "node/standbys/copy_rows.h"
 #include "node/standbys/member_report.h"
 #include "types/home/effects.h"
@@ -28,6 +29,8 @@ constexpr Duration kActiveWhileHolding = std::chrono::seconds(1);
 // Then the client's node sends the request again, and it is answered from its receipt.
 constexpr Duration kHeldForCommit = std::chrono::seconds(3);
 constexpr Duration kWayLastsFor = milliseconds(1500);
+// A flush or a compaction can take the last of a disk for a moment.
+constexpr Duration kHandsOverAfter = std::chrono::seconds(3);
 
 api::ClientAnswer NotTheSequencer() {
   return Refused(api::Status::kUnavailable, "this node is not the home's sequencer in its region");
@@ -62,7 +65,8 @@ const std::string& HomeLogs::NameOf(const Home& home) const {
   return ring_.topology().FindPlacement(home.partition.placement)->name;
 }
 
-homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement) const {
+homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement,
+                                       const Home& home) const {
   const topology::Topology& topology = ring_.topology();
   const DiskSpace space = host_.gauge == nullptr ? DiskSpace{} : host_.gauge->Space();
   homelog::Settings settings{.self = ring_.self().region,
@@ -74,8 +78,43 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement) con
     const topology::Region& region = *topology.FindRegion(id);
     settings.members[id] = region.name;
     if (id == placement.leaving || !topology::Topology::Serves(region)) settings.leaving.insert(id);
+    if (region.state == topology::RegionState::kDrained) settings.drained.insert(id);
   }
+  if (!ring_.Supports(Capability::kHealthNotices)) return settings;
+  settings.notes = {host_.fitness(home.partition), host_.awaited.all()};
+  std::erase_if(settings.notes.awaited, [&](NamespaceId id) {
+    const topology::Namespace* const database = topology.FindNamespace(id);
+    return database == nullptr || database->placement != placement.id;
+  });
+  settings.is_unfit =
+      settings.notes.fitness > Fitness::kSlow && home.unfit_since <= now_ - kHandsOverAfter;
+  settings.has_served_alone = served_alone_.contains(placement.id);
+  const types::HomeLayout layout(home.partition.partition, topology.partition_bits);
+  settings.closing = {{{}, layout.ControlRow()}, Bytes(kControlOfARestore)};
   return settings;
+}
+
+// A wiped region may start with an old topology file, but it has the newest one before it has
+// loaded.
+void HomeLogs::WatchHomesWithoutLogs() {
+  for (const topology::Placement& placement : ring_.topology().placements) {
+    if (!placement.IsHome() || placement.HasLog()) continue;
+    const crdt::PartitionKey key{placement.id, ring_.topology().PartitionOfHome(placement.id)};
+    if (local::MayPropose(host_.replica, key) && host_.has_loaded(key))
+      served_alone_.insert(placement.id);
+  }
+}
+
+void HomeLogs::WatchCondition(Instant now, Home& home) const {
+  const auto follow = [now](bool holds, Instant& since) {
+    since = holds ? std::min(since, now) : kNever;
+  };
+  const homelog::Memory& memory = home.member->memory();
+  const std::optional<homelog::Refusal> refusal = memory.RefusalOf(now, memory.state);
+  const bool is_lost = refusal && (memory.state.is_home || refusal->home == RegionId{});
+  follow(home.is_active && is_lost, home.lost_since);
+  // Only the sequencer speaks for its region.
+  follow(home.is_active && memory.settings.notes.fitness > Fitness::kSlow, home.unfit_since);
 }
 
 void HomeLogs::FollowView() {
@@ -99,9 +138,9 @@ void HomeLogs::FollowTopology() {
     const auto [at, is_new] = homes_.try_emplace(placement.id);
     Home& home = at->second;
     home.partition = {placement.id, ring_.topology().PartitionOfHome(placement.id)};
-    is_new ? void(home.member = std::make_shared<homelog::Member>(SettingsOf(placement),
+    is_new ? void(home.member = std::make_shared<homelog::Member>(SettingsOf(placement, home),
                                                                   host_.chance + ++last_number_))
-           : home.member->Configure(SettingsOf(placement));
+           : home.member->Configure(SettingsOf(placement, home));
   }
 }
 
@@ -227,6 +266,11 @@ bool HomeLogs::IsStandby(PlacementId placement) const {
   return at != homes_.end() && !(at->second.is_active && at->second.member->memory().state.is_home);
 }
 
+const homelog::Member* HomeLogs::FindMember(PlacementId placement) const {
+  const auto at = homes_.find(placement);
+  return at == homes_.end() ? nullptr : at->second.member.get();
+}
+
 // The order names the doubt row, so that its barrier is about that row's slot.
 void HomeLogs::BeginSteps(Moment now) {
   now_ = now.monotonic;
@@ -270,9 +314,13 @@ bool HomeLogs::EndStep(Moment now, const local::BatchOutcome& outcome) {
   for (const std::string& event : result.events) {
     host_.log.Write(Severity::kInfo, "home " + NameOf(home) + ": this region " + event);
   }
+  if (!result.failover.empty()) failovers_.push_back(NameOf(home) + ' ' + result.failover);
+  if (result.state.condition != homelog::Condition::kBlank) served_alone_.erase(at->first);
   for (const homelog::OrderResult& done : result.orders) {
-    host_.turn.Reply(home.orders.extract(done.order.id).mapped(),
-                     api::EncodeAnswer(AnswerOfOrder(now.monotonic, home.member->memory(), done)));
+    api::ClientAnswer answer = AnswerOfOrder(now.monotonic, home.member->memory(), done);
+    if (done.order.kind == homelog::Order::Kind::kReport && result.state.is_home)
+      answer.values.push_back(host_.hindrance(now.monotonic, home.partition));
+    host_.turn.Reply(home.orders.extract(done.order.id).mapped(), api::EncodeAnswer(answer));
   }
   return true;
 }
@@ -311,9 +359,13 @@ std::vector<HomeLogs::Decided> HomeLogs::EndTurn(Moment now) {
 
 void HomeLogs::Tick(Moment now) {
   suspicion_.Tick(now, host_.is_in_doubt());
+  WatchHomesWithoutLogs();
   if (now.monotonic < look_at_) return;
   FollowTopology();
-  for (auto& [id, home] : homes_) Look(now, home);
+  for (auto& [id, home] : homes_) {
+    Look(now, home);
+    WatchCondition(now.monotonic, home);
+  }
   look_at_ = homes_.empty() ? kNever : now.monotonic + kBetweenLogLooks;
 }
 
@@ -332,6 +384,11 @@ void HomeLogs::Describe(Moment now, api::Report& report) const {
     const homelog::Memory& memory = home.member->memory();
     if (home.is_active && now.monotonic < memory.beat_at + kLogStepTimeout)
       DescribeHome(now.monotonic, NameOf(home), memory, report);
+    const std::optional<homelog::Refusal> refusal = memory.RefusalOf(now.monotonic, memory.state);
+    if (!refusal || home.lost_since > now.monotonic - api::kProblemAfter) continue;
+    report.Problem("log of " + NameOf(home), "home " + NameOf(home) + " does not serve " +
+                                                 ring_.region().name + ": " + refusal->why +
+                                                 "; see `meridian home status`");
   }
 }
 

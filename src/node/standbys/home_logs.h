@@ -16,12 +16,15 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "api/command.h"
 #include "api/report.h"
 #include "homelog/member.h"
 #include "local/ordered/ordering.h"
+#include "node/standbys/awaited_databases.h"
 #include "node/standbys/disk_suspicion.h"
 
 namespace meridian::node {
@@ -41,6 +44,11 @@ struct HomeLogsHost {
   std::function<std::uint64_t()> next_ticket;
   std::function<bool(crdt::PartitionKey)> has_loaded;
   std::function<bool()> is_in_doubt;
+  const AwaitedDatabases& awaited;
+  // Returns how fit the region is to be that partition's home, with this node as its sequencer.
+  std::function<Fitness(crdt::PartitionKey)> fitness;
+  // Returns what fails commands of a home that is here, although its log runs, or an empty text.
+  std::function<std::string(Instant, crdt::PartitionKey)> hindrance;
 };
 
 class HomeLogs {
@@ -79,6 +87,11 @@ class HomeLogs {
   // Whether the home has a log, and is not known to be in this region.
   bool IsStandby(PlacementId placement) const;
 
+  // Returns null unless the home has a log.
+  const homelog::Member* FindMember(PlacementId placement) const;
+  // Returns a line for the audit log about each home that this region has taken over.
+  std::vector<std::string> TakeFailovers() { return std::exchange(failovers_, {}); }
+
   void BeginSteps(Moment now);
   // Returns false if the outcome is not that of a step.
   bool EndStep(Moment now, const local::BatchOutcome& outcome);
@@ -107,12 +120,16 @@ class HomeLogs {
     Instant stands_in_until = homelog::kLongAgo;
     Instant ran_at = homelog::kLongAgo;
     Instant unable_until = homelog::kLongAgo;
+    Instant unfit_since = kNever;
+    Instant lost_since = kNever;  // Since then it has neither served nor followed a home.
     std::deque<Held> held{};
     std::map<RegionId, Way> ways{};
     std::map<std::uint64_t, RequestTag> orders{};
   };
 
-  homelog::Settings SettingsOf(const topology::Placement& placement) const;
+  homelog::Settings SettingsOf(const topology::Placement& placement, const Home& home) const;
+  void WatchHomesWithoutLogs();
+  void WatchCondition(Instant now, Home& home) const;
   void FollowTopology();
   bool IsAble(Moment now, const Home& home) const;
   void Look(Moment now, Home& home);
@@ -126,6 +143,8 @@ class HomeLogs {
   const topology::Ring& ring_;
   DiskSuspicion suspicion_;
   std::map<PlacementId, Home> homes_;
+  std::set<PlacementId> served_alone_;  // These were seen to serve here without a log.
+  std::vector<std::string> failovers_;
   std::vector<Decided> due_;
   Instant now_{};
   Instant look_at_{};

@@ -20,10 +20,14 @@ local::ServesPartition ServingNodes(Moment now, const topology::Ring& ring,
                                     const local::FailureDetector& detector) {
   std::set<NodeId> alive;
   for (const local::PeerView& peer : detector.View(now.monotonic)) {
-    if (IsSeenAlive(peer)) alive.insert(peer.node);
+    if (IsSeenAlive(peer) && peer.health.CountsAsReplica()) alive.insert(peer.node);
   }
-  return [&replica, alive, self = NodeId{ring.self().number}](NodeId node, crdt::PartitionKey key) {
-    return node == self ? !replica.Lacks(key) : alive.contains(node);
+  // Of itself a node knows which partitions it lacks.
+  Health own = detector.own().health;
+  own.is_unfilled = false;
+  return [&replica, alive, own, self = NodeId{ring.self().number}](NodeId node,
+                                                                   crdt::PartitionKey key) {
+    return node == self ? own.CountsAsReplica() && !replica.Lacks(key) : alive.contains(node);
   };
 }
 
@@ -69,15 +73,16 @@ std::size_t PartitionsWithoutQuorum(Moment now, const topology::Ring& ring,
 
 api::ClientAnswer NodeReadyAnswer(Moment now, const topology::Ring& ring,
                                   const local::Replica& replica,
-                                  const local::FailureDetector& detector, DiskRoom room) {
+                                  const local::FailureDetector& detector) {
   if (!replica.HasStarted())
     return api::Refused(api::Status::kUnavailable, "this node is starting");
+  const Health& own = detector.own().health;
   std::size_t reached = 1;
   bool has_better_peer = false;
   for (const local::PeerView& peer : detector.View(now.monotonic)) {
     if (!IsSeenAlive(peer) || !ring.HasNode(peer.node)) continue;
     ++reached;
-    has_better_peer = has_better_peer || peer.room < room;
+    has_better_peer = has_better_peer || own.HasWorseDiskThan(peer.health);
   }
   if (2 * reached < ring.region().nodes.size()) {
     return api::Refused(api::Status::kUnavailable,
@@ -85,7 +90,8 @@ api::ClientAnswer NodeReadyAnswer(Moment now, const topology::Ring& ring,
   }
   if (!has_better_peer) return {};
   return api::Refused(api::Status::kUnavailable,
-                      "this node's disk is fuller than its peers' disks");
+                      own.is_disk_hung ? "this node's disk hangs"
+                                       : "this node's disk is fuller than its peers' disks");
 }
 
 }  // namespace meridian::node

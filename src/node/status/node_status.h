@@ -24,6 +24,6 @@ std::size_t PartitionsWithoutQuorum(Moment now, const topology::Ring& ring,
 // /ready/node: whether this node, with so much room on its disk, can serve as well as its peers.
 api::ClientAnswer NodeReadyAnswer(Moment now, const topology::Ring& ring,
                                   const local::Replica& replica,
-                                  const local::FailureDetector& detector, DiskRoom room);
+                                  const local::FailureDetector& detector);
 
 }  // namespace meridian::node

@@ -21,8 +21,10 @@ void RegionReadiness::OnStanding(Moment now, ProcessId gateway, const local::Reg
 
 api::ClientAnswer RegionReadiness::Answer(Moment now, const topology::Ring& ring,
                                           std::size_t without_quorum,
-                                          std::optional<std::uint64_t> max_lag_ms) const {
+                                          std::optional<std::uint64_t> max_lag_ms,
+                                          std::size_t without_room) const {
   api::ReadinessEvidence evidence{ring.Partitions().size(), without_quorum, holds_all_, missing_};
+  evidence.without_room = without_room;
   for (const auto& [gateway, told] : standings_) {
     const auto& [at, standing] = told;
     if (now.monotonic - at > kStandingLastsFor || !standing.hears_others) continue;

@@ -19,7 +19,8 @@ class RegionReadiness {
   // An operator has decided that the region need not catch up.
   void Admit() { holds_all_ = true; }
   api::ClientAnswer Answer(Moment now, const topology::Ring& ring, std::size_t without_quorum,
-                           std::optional<std::uint64_t> max_lag_ms = std::nullopt) const;
+                           std::optional<std::uint64_t> max_lag_ms = std::nullopt,
+                           std::size_t without_room = 0) const;
 
  private:
   bool holds_all_ = false;

@@ -95,22 +95,48 @@ class TransactionSlot final : public types::OrderedSlot {
   Duration spent_{};
 };
 
+template <class Program>
+local::BatchOrder OrderOfProgram(const crdt::RowKey& key, const topology::Ring& ring,
+                                 local::Minter& minter, local::Shortage shortage, bool writes,
+                                 Program program) {
+  local::BatchOrder order;
+  order.keys.push_back(key.With(crdt::CounterElement()));  // no row has this name
+  order.may_write = writes;
+  order.decide_locally = [&ring, &minter, space = key.space, number = SlotOf(key.key), shortage,
+                          writes, program = std::move(program)](Moment now, local::LocalRows& copy,
+                                                                bool has_waited) {
+    TransactionSlot slot({copy, ring, minter, *ring.topology().FindNamespace(space), number,
+                          now.wall, shortage, writes, has_waited});
+    return slot.Decide(program(now, slot));
+  };
+  return order;
+}
+
 }  // namespace
 
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const RingNodeOptions& options,
-                          local::Minter& minter) {
-  local::BatchOrder order;
-  order.keys.push_back(key.With(crdt::CounterElement()));  // no row has this name
-  order.may_write = transact.writes;
-  order.decide_locally = [&ring, &options, &minter, space = key.space, number = SlotOf(key.key),
-                          transact = std::move(transact)](Moment now, local::LocalRows& copy,
-                                                          bool has_waited) {
-    TransactionSlot slot({copy, ring, minter, *ring.topology().FindNamespace(space), number,
-                          now.wall, options.Room(), transact.writes, has_waited});
-    return slot.Decide(options.interpreter(transact, now, slot));
-  };
-  return order;
+                          local::Minter& minter, local::Shortage shortage) {
+  const bool writes = transact.writes;
+  return OrderOfProgram(
+      key, ring, minter, shortage, writes,
+      [&options, transact = std::move(transact)](Moment now, TransactionSlot& slot) {
+        return options.interpreter(transact, now, slot);
+      });
+}
+
+local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& ring,
+                                local::Minter& minter,
+                                std::function<bool(types::OpenKey&)> is_due) {
+  return OrderOfProgram(
+      key, ring, minter, {}, true,
+      [name = key.key, is_due = std::move(is_due)](Moment, TransactionSlot& slot) {
+        TransactionKey& open = slot.Open(name);
+        const bool deletes = is_due(open);
+        if (deletes) open.Erase();
+        if (!deletes || slot.TakeRefusal()) slot.Abort();
+        return api::ClientAnswer{};
+      });
 }
 
 api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {

@@ -7,17 +7,24 @@
 
 #include "api/answer.h"
 #include "api/command.h"
+#include "local/membership/shortage.h"
 #include "local/ordered/ordered_batch.h"
 #include "local/replica/minter.h"
 #include "node/requests/machine_options.h"
 #include "topology/ring.h"
+#include "types/slot.h"
 
 namespace meridian::node {
 
-// Without ticket and times. `key` is that of `transact`. The last three outlive the batch.
+// Without ticket and times. `key` is that of `transact`. The ring, the options and the minter
+// outlive the batch.
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const RingNodeOptions& options,
-                          local::Minter& minter);
+                          local::Minter& minter, local::Shortage shortage);
+// The same for a delete of all that the key holds. If the test fails when the order's turn has
+// come, its outcome says that it has only read.
+local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& ring,
+                                local::Minter& minter, std::function<bool(types::OpenKey&)> is_due);
 
 // Moves the result out of the outcome.
 api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome);

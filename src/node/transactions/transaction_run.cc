@@ -16,7 +16,7 @@ bool TransactionRun::Allows(const api::KeyCommand& request) {
   } else {
     objection = api::ObjectionInTransaction(ring, request);
   }
-  if (!objection && !no_room) no_room = RoomObjection(ring, room, request);
+  if (!objection && !no_room) no_room = RoomObjection(ring, shortage, request);
   if (!objection) objection = no_room;
   if (!objection) return !usage.IsTooLarge();
   Refuse(*std::move(objection));

@@ -6,7 +6,7 @@
 
 #include "api/answer.h"
 #include "api/command.h"
-#include "base/disk_room.h"
+#include "local/membership/shortage.h"
 #include "local/replica/local_rows.h"
 #include "local/replica/minter.h"
 #include "topology/ring.h"
@@ -54,7 +54,7 @@ struct TransactionRun {
   const topology::Namespace& space;
   std::uint16_t slot = 0;
   WallTime now;
-  DiskRoom room = DiskRoom::kPlenty;
+  local::Shortage shortage{};
   bool may_write = false;
   // A run that has waited takes the summary that it waited for, even if a member's own TTL has
   // passed since.

@@ -7,6 +7,7 @@
 
 #include "api/loading.h"
 #include "api/perhaps_done.h"
+#include "api/room_refusal.h"
 #include "api/starting.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
@@ -52,6 +53,8 @@ std::optional<Fallback> FallbackAfter(const Call& call, const api::ClientAnswer&
   if (MustBeAtomic(call)) return std::nullopt;
   // A starting node would refuse only some parts of a write, whose outcome would then be unknown.
   if (api::IsStarting(failure) && call.command->use == Use::kWrites) return std::nullopt;
+  // So would a low disk: it would delete what a SET replaces, and then refuse the value.
+  if (api::IsRefusalOfValues(failure)) return std::nullopt;
   if (failure.status == api::Status::kTooLarge) return Fallback::kTooLarge;
   if (LacksMajority(failure) && WorksWithoutMajority(call)) return Fallback::kNoMajority;
   return std::nullopt;

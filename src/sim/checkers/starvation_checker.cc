@@ -20,7 +20,7 @@ void StarvationChecker::Look(const SimCluster& cluster, Violations& violations) 
     }
     const Instant running_since = running_since_.try_emplace(node, cluster.now()).first->second;
     const Duration steady = cluster.now() - std::max(running_since, process.pace_changed_at());
-    if (cluster.ring_node(node).is_starved()) {
+    if (cluster.ring_node(node).health().is_starved) {
       if (process.turn_time() != Duration{} || steady < kRecoveredWithin) continue;
       violations.Add("starvation: " + ToString(node) + " runs on time, and is called starved");
     } else if (process.turn_time() >= kStarvingTurnTime && steady >= kStarvedWithin) {

@@ -208,7 +208,7 @@ void FaultPlan::SlowDown() {
 
 void FaultPlan::FillDisk() {
   SimProcess& node = cluster_.at(random_.Pick(cluster_.nodes()));
-  node.SetRoom(random_.OneIn(3) ? DiskRoom::kLow : DiskRoom::kNone);
+  node.SetRoom(static_cast<DiskRoom>(1 + random_.Below(3)));
   cluster_.queue().After(DrawLength(faults_.full_disks.lasts),
                          [&node] { node.SetRoom(DiskRoom::kPlenty); });
 }

@@ -92,8 +92,6 @@ void FailoverPlan::TakeDisks(RegionId region, Duration length) {
     if (process.role != Role::kNode) continue;
     kind == 1 ? cluster_.RestoreDisk(process) : cluster_.LoseDisk(process);
     cluster_.MarkCopied(process);
-    // An old vote would bring a part of the log's state back, but no connection outlives both ends.
-    for (const ProcessId other : struck) cluster_.network().Flush(process, other);
   }
 }
 

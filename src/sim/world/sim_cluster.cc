@@ -7,6 +7,7 @@
 #include "local/messages/view_messages.h"
 #include "redis/home_receipts.h"
 #include "sim/world/planted_bugs.h"
+#include "sim/world/planted_health.h"
 #include "sim/world/planted_homes.h"
 #include "sim/world/planted_programs.h"
 #include "sim/world/sim_programs.h"
@@ -47,6 +48,8 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideMembers: return HideMembers;
     case Plant::kClearEarly: return ClearEverybody;
     case Plant::kHideGaps: return HideGaps;
+    case Plant::kHideHealth: return HideHealth;
+    case Plant::kUnfitStandbys: return CallStandbysUnfit;
     default: return nullptr;
   }
 }
@@ -333,6 +336,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.stable_cut.interval = options_.cut_interval;
   options.dead_nodes = options_.dead_nodes;
   options.notes = options_.notes;
+  options.eviction = options_.eviction;
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
   options.key_index = options_.key_index;
@@ -469,6 +473,10 @@ void SimCluster::Ask(ProcessId process, const api::Command& command, Answered an
     answered = Falsified(answered, ForgetGoals);
   if (testifies && options_.plant == Plant::kFreshWatermarks)
     answered = Falsified(answered, FreshenWatermarks);
+  if (options_.plant == Plant::kHideProblems)
+    answered = [told = answered](const api::ClientAnswer& answer) {
+      told(WithoutProblems(answer));
+    };
   // Only the process's own servers send programs that are not encoded, or requests to homes.
   const auto exchange = api::ExchangeOf(Altered(process, command));
   const auto* const on_key = std::get_if<api::KeyCommand>(&command);

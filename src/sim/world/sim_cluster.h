@@ -100,6 +100,10 @@ enum class Plant {
   kSweepUncounted,      // sweeps do not count the keys that they erase
   kHideGaps,            // each publication seems to be the first of its origin
   kTearEntries,         // standbys are sent entries without their last row (failover_run.h)
+  // These are bugs of health (planted_health.h).
+  kHideHealth,     // nodes do not tell their peers what ails them
+  kHideProblems,   // nodes do not tell the operator
+  kUnfitStandbys,  // a home takes all its standbys for low on space
 };
 
 // How the system of a run begins.
@@ -126,6 +130,7 @@ struct ClusterOptions {
   local::KeyIndexOptions key_index;
   local::DeadNodeOptions dead_nodes;
   local::NoteBudget notes;
+  node::EvictionOptions eviction;
   std::size_t erase_at_once = 4;            // so that what leaves is not gone in one turn
   std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places
   std::size_t page_bytes = local::kUsualPageBytes;

@@ -150,9 +150,7 @@ void SimNetwork::Schedule(const Message& message, const LinkQuality& quality, bo
     Instant& last = last_[{message.from, message.to}];
     arrival = last = std::max(arrival, last);
   }
-  queue_.At(arrival, [this, message, sent_at = queue_.now()] {
-    const auto flushed = flushed_at_.find({message.from, message.to});
-    if (flushed != flushed_at_.end() && sent_at <= flushed->second) return;
+  queue_.At(arrival, [this, message] {
     trace_.Add(queue_.now(), ToString(message.from) + " > " + ToString(message.to) + ' ' +
                                  NameOf(message.body) + ' ' + std::to_string(message.body.size()) +
                                  " bytes " + Hex(HashOf(message.body)));

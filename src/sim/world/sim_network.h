@@ -65,8 +65,6 @@ class SimNetwork {
 
   void Cut(ProcessId from, ProcessId to) { cut_.insert({from, to}); }
   void Join(ProcessId from, ProcessId to) { cut_.erase({from, to}); }
-  // Nothing arrives of what is on its way there, as when the processes at both ends have died.
-  void Flush(ProcessId from, ProcessId to) { flushed_at_[{from, to}] = queue_.now(); }
   void HealAll() { cut_.clear(); }
   // From now on messages of this link are kept until Release, which sends them in their order.
   void Hold(ProcessId from, ProcessId to) { held_[{from, to}]; }
@@ -92,7 +90,6 @@ class SimNetwork {
   LinkQuality between_regions_;
   std::set<Link> cut_;
   std::map<Link, std::deque<Message>> held_;
-  std::map<Link, Instant> flushed_at_;
   std::map<Link, Instant> last_;  // arrival of the latest message in order
   std::uint64_t rate_ = 0;
   std::map<Link, Instant> busy_until_;

@@ -217,7 +217,7 @@ TEST_F(RingNodeTest, AFullDiskTakesNoRowsAndSaysSo) {
   Tick(At(2s));
   const auto gossip = Sent<local::LiveGossip>(last);
   ASSERT_FALSE(gossip.empty());
-  EXPECT_EQ(gossip[0].second.entries.at(0).room, DiskRoom::kNone);
+  EXPECT_EQ(gossip[0].second.entries.at(0).health.room, DiskRoom::kNone);
   gauge.room = DiskRoom::kLow;
   Receive(At(3s), Node(2), local::Replicate{9, {Written(mine, {kB, 1})}});
   MakeDurable(At(3s));
@@ -226,9 +226,9 @@ TEST_F(RingNodeTest, AFullDiskTakesNoRowsAndSaysSo) {
 
 TEST_F(RingNodeTest, APeersRoomIsKnown) {
   Receive(At(1s), Node(2),
-          local::LiveGossip{false, {{{2}, 1 << 20, 7, 1, 0, {}, false, DiskRoom::kLow}}});
-  EXPECT_FALSE(node->liveness().HasRoom({2}));
-  EXPECT_TRUE(node->liveness().HasRoom({3}));
+          local::LiveGossip{false, {{{2}, 1 << 20, 7, 1, 0, {}, false, {DiskRoom::kLow}}}});
+  EXPECT_EQ(node->liveness().HealthOf({2}).room, DiskRoom::kLow);
+  EXPECT_EQ(node->liveness().HealthOf({3}).room, DiskRoom::kPlenty);
   EXPECT_EQ(StatusPage(At(1s))["peers"]["us-east-2"]["disk_room"], "low");
 }
 

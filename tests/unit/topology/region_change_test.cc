@@ -40,6 +40,18 @@ TEST(RegionChangeTest, ItStandsOnItsHosts) {
   EXPECT_EQ(next->regions.back().nodes[0].http.port, next->regions[1].nodes[0].http.port);
 }
 
+TEST(RegionChangeTest, AGatewayWithTheNodesPortsNeedsAHostOfItsOwn) {
+  Topology present = OnHosts();
+  Region& like = present.regions[1];
+  like.gateways.resize(1);
+  like.gateways[0].http.port = like.nodes[0].http.port;
+  EXPECT_THAT(WithRegion(present, {"x", like.name, {"a", "b", "c"}}).error().message,
+              HasSubstr("would share port"));
+  const auto next = WithRegion(present, {"x", like.name, {"a", "b", "c", "d"}});
+  ASSERT_TRUE(next);
+  EXPECT_EQ(next->regions.back().gateways[0].http.host, "d");
+}
+
 TEST(RegionChangeTest, WhatCannotBeIsRefusedWithAReason) {
   const Topology present = OnHosts();
   EXPECT_THAT(WithRegion(present, {"x", "nowhere", {}}).error().message, HasSubstr("nowhere"));

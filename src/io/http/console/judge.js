@@ -149,6 +149,10 @@ const PROCESS_RULES = [
   ({ name, status }) => status?.disk_room && status.disk_room !== "plenty" && {
     level: "bad", what: `The disk of ${name} is nearly full.`, why: "It refuses new values.", runbook: "a-disk-is-full",
   },
+  ({ name, status }) => status?.disk_slow && {
+    level: status.disk_hung ? "bad" : "warn", what: `The disk of ${name} ${status.disk_hung ? "hangs" : "has been slow"}.`,
+    why: "Healthier replicas take its requests.", runbook: "a-disk-hangs",
+  },
   ({ name, status }) => status?.starved && {
     level: "warn", what: `${name} is short of CPU time.`, why: "Its own clients are served slowly.", runbook: "a-node-is-down",
   },
@@ -195,6 +199,12 @@ function judgeRegion(region, model) {
   if (idle) {
     found.push({ level: "bad", rank: 0, what: `Some keys cannot be read in ${region.name}.`, why: `${idle.name}: ${idle.status.why_not}.`,
       runbook: "a-node-is-down" });
+  }
+  // The rules above have told of disks.
+  const told = region.nodes.flatMap(({ status }) => Object.entries(status?.problems ?? {}));
+  for (const [subject, why] of new Map(told)) {
+    if (subject === "disk" || subject === "space") continue;
+    found.push({ level: "bad", rank: 2, what: `Commands fail in ${region.name}.`, why: sentence(why) });
   }
   const apart = region.nodes.find(({ status }) => status?.why_cut_off);
   if (apart) {

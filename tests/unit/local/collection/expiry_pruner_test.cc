@@ -97,11 +97,11 @@ TEST_F(ExpiryPrunerTest, ARowThatCannotBeReadKeepsItsEntries) {
 
 TEST_F(ExpiryPrunerTest, NothingIsWrittenToAFullDisk) {
   AddStale(10);
-  node_.replica.SetReadOnly(true);
+  node_.replica.SetRoom(DiskRoom::kNone);
   pruner_.Add(now_, key_);
   Step();
   EXPECT_EQ(Entries(), 10U);
-  node_.replica.SetReadOnly(false);
+  node_.replica.SetRoom(DiskRoom::kPlenty);
   Step();
   EXPECT_EQ(Entries(), 0U);
 }

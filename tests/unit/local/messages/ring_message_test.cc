@@ -85,7 +85,7 @@ std::map<std::string, RingMessage> CollectionExamples() {
       {"filled_elsewhere", FilledElsewhere{NodeProcess({2}, {3}), SomeFillRows()}},
       {"compact_live_gossip",
        LiveGossip{true,
-                  {{{2}, (3 << 20) + 1, 7, 3, 4, PeerState::kSuspect, true, DiskRoom::kNone},
+                  {{{2}, (3 << 20) + 1, 7, 3, 4, PeerState::kSuspect, true, {DiskRoom::kNone}},
                    {{3}, 0, 0, 0, 0}},
                   true}},
       {"cleared_nodes", ClearedNodes{300, {{2}, {5}}}},
@@ -150,7 +150,7 @@ std::map<std::string, RingMessage> OtherExamples() {
       {"read_elsewhere", ReadElsewhere{7, KeyOf("milk"), {{2}, {3}}, 2000}},
       {"row_elsewhere", RowElsewhere{7, {2}, kUpdate.row}},
       {"live_gossip", LiveGossip{true,
-                                 {{{2}, 300, 7, 3, 4, PeerState::kSuspect, true, DiskRoom::kNone},
+                                 {{{2}, 300, 7, 3, 4, PeerState::kSuspect, true, {DiskRoom::kNone}},
                                   {{3}, 0, 0, 0, 0}}}},
       {"ping", Ping{7}},
       {"ping_ack", PingAck{7}},
@@ -227,8 +227,9 @@ std::map<std::string, RingMessage> OrderExamples() {
                {ReplicaReport{ballot}, Attempt{{{2}, 9}, 5000, true}, {{{{1}, {5}}, {{2}, 8}}}}}},
       {"decided", Decided{{{1}, {5}}, kB, {kUpdate}}},
       {"live_gossip_format4",
-       LiveGossip{
-           false, {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, DiskRoom::kLow, true}}, true}},
+       LiveGossip{false,
+                  {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, {DiskRoom::kLow, true}}},
+                  true}},
       {"home_request", HomeRequest{{{2}, Role::kNode, 3}, 7, {4}, 1, "step", {5}}},
       {"home_log_message", HomeLogMessage{{{2}, Role::kNode, 3}, {5}, {1}, {4}, "body"}},
       {"suspicion_call", SuspicionCall{7, true, false, {2}, true}},
@@ -240,6 +241,13 @@ std::map<std::string, RingMessage> OrderExamples() {
            BarrierCall::Kind::kRows, {{1}, {5}}, ballot, 7, {9}, {299, kB}, {}, {kUpdate}, true}}};
 }
 
+std::map<std::string, RingMessage> HealthExamples() {
+  const Health health{DiskRoom::kScarce, false, true, true, true};
+  return {{"addressed_bundle", Bundle{{"one"}, {7}}},
+          {"live_gossip_format5",
+           LiveGossip{false, {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, health}}, true}}};
+}
+
 // One of each, by name, with every field set.
 const std::map<std::string, RingMessage>& Examples() {
   static const std::map<std::string, RingMessage> kExamples = [] {
@@ -248,6 +256,7 @@ const std::map<std::string, RingMessage>& Examples() {
     all.merge(RegionExamples());
     all.merge(CollectionExamples());
     all.merge(OrderExamples());
+    all.merge(HealthExamples());
     return all;
   }();
   return kExamples;
@@ -259,6 +268,7 @@ std::map<std::string, Bytes> Golden() {
   in << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format3.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format4.txt").rdbuf()
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format5.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_protocol4.txt").rdbuf();
   EXPECT_TRUE(in);
   std::map<std::string, Bytes> golden;

@@ -275,6 +275,7 @@ TEST_F(PartitionReceiverTest, ProgressAndWhatIsLeftAreKnown) {
   EXPECT_LT(some.share, 1);
   ASSERT_TRUE(some.left);
   EXPECT_GT(*some.left, Duration{});
+  EXPECT_FALSE(receiver_.Progress(At(now_ + 6000)).left) << "it stands still";
   EXPECT_EQ(some.partitions, 1U);
   EXPECT_EQ(some.filled, 0U);
   EXPECT_GT(some.bytes, 500U);

@@ -47,7 +47,7 @@ TEST_F(KeyRequestTest, WhatCannotBeServedIsRefused) {
 
 TEST_F(KeyRequestTest, DeletesNeedLessRoomThanPuts) {
   EXPECT_EQ(LeastRoomFor(api::Get{}), DiskRoom::kNone);
-  EXPECT_EQ(LeastRoomFor(api::Delete{}), DiskRoom::kLow);
+  EXPECT_EQ(LeastRoomFor(api::Delete{}), DiskRoom::kScarce);
   EXPECT_EQ(LeastRoomFor(api::Put{}), DiskRoom::kPlenty);
 }
 

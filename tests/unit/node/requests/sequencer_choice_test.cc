@@ -50,10 +50,10 @@ TEST_F(SequencerChoiceTest, ASilenceExcusesTheNextOneUnlessThePeerHasRestartedOr
 }
 
 TEST_F(SequencerChoiceTest, APrimaryWithoutRoomComesLate) {
-  liveness_.SetRoom({2}, DiskRoom::kLow);
-  liveness_.SetRoom({5}, DiskRoom::kLow);
+  liveness_.SetHealth({2}, {DiskRoom::kLow});
+  liveness_.SetHealth({5}, {DiskRoom::kLow});
   EXPECT_EQ(FirstAfter(0), 1U);
-  choice_.SetOwnRoom(false);
+  liveness_.SetHealth({1}, {DiskRoom::kLow});
   EXPECT_EQ(FirstAfter(0), 2U);
 }
 

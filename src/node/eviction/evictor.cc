@@ -1,0 +1,245 @@
+#include "node/eviction/evictor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "node/transactions/transaction.h"
+
+namespace meridian::node {
+namespace {
+
+constexpr Duration kBetweenEvictionPlans = std::chrono::seconds(1);
+constexpr Duration kBetweenEvictionSteps = std::chrono::milliseconds(1);
+constexpr Duration kEvictionTimeout = std::chrono::seconds(5);
+constexpr Duration kAfterFailedEviction = std::chrono::seconds(1);
+// A plan is made early once this part of the budget has been written.
+constexpr std::uint64_t kPlansPerBudget = 50;
+// A plan visits this part of the partitions, and then the cutoff is worked out again.
+constexpr std::size_t kPlansPerPass = 8;
+constexpr std::size_t kUsesRemembered = std::size_t{1} << 15;
+constexpr std::size_t kRowsWorthASeekOfAScan = 16;
+
+std::uint64_t PercentOf(std::uint64_t percent, std::uint64_t bytes) {
+  return bytes / 100 * percent;
+}
+
+}  // namespace
+
+Evictor::Evictor(EvictionOptions options, local::Replica& replica, local::Ordering& ordering,
+                 Tickets& tickets, Leads leads)
+    : options_(options),
+      replica_(replica),
+      ring_(replica.ring()),
+      ordering_(ordering),
+      tickets_(tickets),
+      leads_(std::move(leads)) {
+  replica_.WatchValues(std::bind_front(&Evictor::OnValue, this));
+}
+
+void Evictor::OnRequest(Moment now, const KeyRequest& request) {
+  if (!caches_.contains(request.partition.placement)) return;
+  const auto note = [&](Token token) {
+    uses_[token.value % uses_.size()] = {token, crdt::Stamp::Of(now.wall).packed};
+    if (const auto due = is_still_due_.find(token); due != is_still_due_.end()) due->second = false;
+  };
+  // A write leaves its own timestamp, and would only displace the reads that are remembered.
+  if (api::CanChangeData(request.command)) return;
+  note(request.row.token());
+  if (const auto* const step = api::WriteIn<api::Transact>(request.command)) {
+    for (const Bytes& key : step->more_keys) note(TokenOf(request.row.space, key));
+  }
+}
+
+// An overwrite counts as growth, which only costs an earlier scan.
+void Evictor::OnValue(crdt::PartitionKey partition, Token token, const crdt::RowKey& key,
+                      const crdt::Row& row) {
+  const auto at = caches_.find(partition.placement);
+  if (at == caches_.end() || std::ranges::none_of(row.versions, &crdt::Version::HasClientValue))
+    return;
+  Cache& cache = at->second;
+  const std::uint64_t bytes = key.key.size() + LiveBytesOf(key.element, row);
+  cache.shares[partition.partition].written_bytes += bytes;
+  cache.unplanned_bytes += bytes;
+  if (cache.budget_bytes != 0 && cache.unplanned_bytes > cache.budget_bytes / kPlansPerBudget)
+    next_ = {};
+  if (const auto due = is_still_due_.find(token); due != is_still_due_.end()) due->second = false;
+}
+
+// The plan and its cutoff were for the sizes and the partitions of the view before.
+void Evictor::FollowView() {
+  if (visit_) caches_.at(visit_->partition.placement).shares.erase(visit_->partition.partition);
+  visit_.reset();
+  planned_.clear();
+  next_ = {};
+  std::erase_if(caches_, [&](const auto& one) {
+    const topology::Placement* const placement = ring_.topology().FindPlacement(one.first);
+    return placement == nullptr || !placement->IsCache();
+  });
+  for (auto& [id, cache] : caches_) {
+    const PlacementId placement = id;
+    std::erase_if(cache.shares, [&](const auto& one) {
+      return !ring_.IsMine({placement, one.first});
+    });
+  }
+}
+
+bool Evictor::MayEvict(Moment now, crdt::PartitionKey partition) const {
+  return local::MayPropose(replica_, partition) && !replica_.IsReadOnly() && leads_(now, partition);
+}
+
+void Evictor::Plan(Moment now, const topology::Placement& placement) {
+  uses_.resize(kUsesRemembered);
+  Cache& cache = caches_[placement.id];
+  cache = {.shares = std::move(cache.shares), .evicted_keys = cache.evicted_keys};
+  std::vector<std::pair<std::uint64_t, PartitionId>> gains;
+  std::vector<const AgeHistogram*> ages;
+  const std::uint32_t partitions = ring_.topology().partitions();
+  const std::size_t planned_before = planned_.size();
+  for (std::uint32_t number = 0; number < partitions; ++number) {
+    const PartitionId id{static_cast<std::uint16_t>(number)};
+    if (!MayEvict(now, {placement.id, id})) continue;
+    const Share& share = cache.shares[id];
+    if (!share.kept) {
+      planned_.push_back({placement.id, id});
+      continue;
+    }
+    cache.budget_bytes += placement.evict_above / partitions;
+    cache.estimated_bytes += share.kept->bytes() + share.written_bytes;
+    cache.spared_bytes += share.spared_bytes;
+    ages.push_back(&*share.kept);
+    if (now.monotonic >= share.rests_until) gains.emplace_back(share.written_bytes, id);
+  }
+  if (planned_.size() != planned_before) return;
+  if (cache.estimated_bytes <= PercentOf(options_.begins_at_percent, cache.budget_bytes)) return;
+  cache.cutoff = AgeHistogram::CutoffOf(ages, PercentOf(options_.kept_percent, cache.budget_bytes));
+  for (auto& [gain, id] : gains) gain += cache.shares[id].kept.value().BytesBefore(cache.cutoff);
+  std::erase_if(gains, [](const auto& one) { return one.first == 0; });
+  std::ranges::sort(gains, std::greater());
+  gains.resize(std::min(gains.size(), 1 + ages.size() / kPlansPerPass));
+  for (const auto& [gain, id] : gains) planned_.push_back({placement.id, id});
+}
+
+void Evictor::BeginVisit(crdt::PartitionKey partition) {
+  Cache& cache = caches_.at(partition.placement);
+  Share& share = cache.shares[partition.partition];
+  cache.spared_bytes -= std::exchange(share.spared_bytes, 0);
+  share.written_bytes = 0;
+  visit_.emplace(Visit{partition, {partition, ring_.topology().partition_bits}});
+}
+
+std::size_t Evictor::Advance(Moment now, Visit& visit, std::size_t rows_max) {
+  std::vector<CacheScan::Key> keys;
+  std::size_t work = 0;
+  Turn& turn = replica_.turn();
+  gate_ = {};  // The scan keeps what it has read, so it never has to wait for the disk.
+  const auto read = [&] {
+    work = visit.scan.Advance(turn, ring_.topology(), EpochMilliseconds(now.wall), rows_max, keys);
+  };
+  gate_.Try(turn, read, options_.rows_of_a_turn);
+  Cache& cache = caches_.at(visit.partition.placement);
+  // A delete from here would take the partition back from its new sequencer.
+  if (!MayEvict(now, visit.partition)) cache.cutoff = 0;
+  for (const CacheScan::Key& key : keys) Judge(now, visit, key);
+  if (visit.scan.has_ended()) {
+    visit.kept.Compact();
+    cache.shares[visit.partition.partition].kept = std::move(visit.kept);
+  }
+  return work + kRowsWorthASeekOfAScan;
+}
+
+void Evictor::Judge(Moment now, Visit& visit, const CacheScan::Key& key) {
+  const Token token = key.name.token();
+  if (is_still_due_.contains(token) || ring_.topology().FindNamespace(key.name.space) == nullptr)
+    return;
+  Cache& cache = caches_.at(visit.partition.placement);
+  if (key.written.packed >= cache.cutoff) return visit.kept.Add(key.written.packed, key.bytes);
+  const Use& use = uses_[token.value % uses_.size()];
+  const bool is_spared =
+      use.token == token && use.time >= cache.cutoff &&
+      cache.spared_bytes + key.bytes <= PercentOf(options_.spared_percent, cache.budget_bytes);
+  if (!is_spared) return Evict(now, {visit.partition, token, key.bytes}, key);
+  cache.spared_bytes += key.bytes;
+  cache.shares[visit.partition.partition].spared_bytes += key.bytes;
+  visit.kept.Add(use.time, key.bytes);
+}
+
+// A write that comes earlier in the delete's own batch has not reached the replica yet.
+void Evictor::Evict(Moment now, const Victim& victim, const CacheScan::Key& key) {
+  const auto is_due = [this, token = victim.token,
+                       written_ms = EpochMilliseconds(key.written.wall())](types::OpenKey& open) {
+    return is_still_due_.at(token) && (!open.Shows(crdt::Kind::kRegister) ||
+                                       open.WrittenMsOf(crdt::Kind::kRegister) <= written_ms);
+  };
+  local::BatchOrder order = OrderOfDelete(key.name, ring_, replica_.minter(), is_due);
+  order.ticket = {tickets_.Next()};
+  order.timeout = kEvictionTimeout;
+  victims_.emplace(order.ticket.value, victim);
+  is_still_due_.emplace(victim.token, true);
+  ordering_.Run(now, std::move(order));
+}
+
+bool Evictor::OnOutcome(Moment now, const local::BatchOutcome& outcome) {
+  const auto ended = victims_.extract(outcome.ticket.value);
+  if (ended.empty()) return false;
+  const Victim& victim = ended.mapped();
+  is_still_due_.erase(victim.token);
+  const auto cache = caches_.find(victim.partition.placement);
+  if (cache == caches_.end()) return true;
+  Share& share = cache->second.shares[victim.partition.partition];
+  const bool has_run = outcome.status == local::BatchStatus::kDone;
+  if (!has_run) share.rests_until = now.monotonic + kAfterFailedEviction;
+  if (!has_run || outcome.only_reads) {
+    share.written_bytes += victim.bytes;
+  } else if (!outcome.dots.empty()) {
+    ++cache->second.evicted_keys;
+    ++evicted_keys_;
+  }
+  return true;
+}
+
+bool Evictor::IsBlocked() const {
+  return victims_.size() >= options_.deletes_max || gate_.IsWaiting(replica_.turn());
+}
+
+void Evictor::Tick(Moment now) {
+  if (now.monotonic < NextDeadline()) return;
+  if (!visit_ && planned_.empty()) {
+    for (const topology::Placement& placement : ring_.topology().placements) {
+      if (placement.IsCache() && ring_.Supports(Capability::kEviction)) Plan(now, placement);
+    }
+    next_ = caches_.empty() ? kNever : now.monotonic + kBetweenEvictionPlans;
+    if (planned_.empty()) return;
+  }
+  next_ = now.monotonic + kBetweenEvictionSteps;
+  for (std::size_t work = 0; work < options_.rows_of_a_turn && !IsBlocked();) {
+    if (visit_) {
+      work += Advance(now, *visit_, options_.rows_of_a_turn - work);
+      if (visit_->scan.has_ended()) visit_.reset();
+    } else if (planned_.empty()) {
+      return;
+    } else {
+      BeginVisit(planned_.front());
+      planned_.pop_front();
+    }
+  }
+}
+
+Instant Evictor::NextDeadline() const {
+  return IsBlocked() ? kNever : next_;
+}
+
+void Evictor::Describe(api::Report& report) const {
+  for (const auto& [id, cache] : caches_) {
+    const topology::Placement* const placement = ring_.topology().FindPlacement(id);
+    if (placement == nullptr) continue;
+    const api::Report::Labels labels{{"placement", placement->name}};
+    report.Counter("evicted_keys_total", "Keys that this node has evicted from a cache.",
+                   cache.evicted_keys, labels);
+    report.Gauge("cache_bytes", "At most so much is live in the cache's partitions that it leads.",
+                 cache.estimated_bytes, labels);
+    report.Gauge("cache_limit_bytes", "The share of evict_above that those partitions have.",
+                 cache.budget_bytes, labels);
+  }
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,110 @@
+// Keeps each placement with `evict_above` near that size (docs/adr/0076-eviction.md).
+//
+//     what its last scans kept + what was written since  >  the share of its partitions
+//       ──> the cutoff: the time after which that share was written
+//       ──> scan the partitions with the most to gain, and delete the keys from before the cutoff
+//
+// The cutoff follows from the newest keys alone. So all regions find about the same one, whatever
+// any of them has evicted already. Nothing of this is stored.
+
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "api/report.h"
+#include "local/ordered/ordering.h"
+#include "node/eviction/age_histogram.h"
+#include "node/eviction/cache_scan.h"
+#include "node/requests/eviction_options.h"
+#include "node/requests/key_request.h"
+#include "node/requests/tickets.h"
+
+namespace meridian::node {
+
+class Evictor {
+ public:
+  using Leads = std::function<bool(Moment, crdt::PartitionKey)>;
+
+  // The references must outlive this object.
+  Evictor(EvictionOptions options, local::Replica& replica, local::Ordering& ordering,
+          Tickets& tickets, Leads leads);
+  Evictor(const Evictor&) = delete;
+  Evictor& operator=(const Evictor&) = delete;
+
+  // A client's request is about to run here.
+  void OnRequest(Moment now, const KeyRequest& request);
+  // Returns false if the outcome is not that of an eviction.
+  bool OnOutcome(Moment now, const local::BatchOutcome& outcome);
+  void FollowView();
+  void Tick(Moment now);
+  Instant NextDeadline() const;
+  void Describe(api::Report& report) const;
+
+  std::uint64_t evicted_keys() const { return evicted_keys_; }
+
+ private:
+  struct Share {
+    std::optional<AgeHistogram> kept{};  // This is unset until the partition has been scanned.
+    std::uint64_t spared_bytes = 0;      // So much of that was kept only because it had been read.
+    std::uint64_t written_bytes = 0;     // So much has come since that scan began.
+    Instant rests_until{};
+  };
+  struct Cache {
+    std::map<PartitionId, Share> shares{};
+    // These four are about the partitions that this node led at its last plan.
+    std::uint64_t budget_bytes = 0;
+    std::uint64_t estimated_bytes = 0;
+    std::uint64_t spared_bytes = 0;
+    std::uint64_t cutoff = 0;
+    std::uint64_t unplanned_bytes = 0;  // So much has been written since then.
+    std::uint64_t evicted_keys = 0;
+  };
+  struct Visit {
+    crdt::PartitionKey partition;
+    CacheScan scan;
+    AgeHistogram kept{};
+  };
+  struct Victim {
+    crdt::PartitionKey partition;
+    Token token;
+    std::uint64_t bytes = 0;
+  };
+  struct Use {
+    Token token{};
+    std::uint64_t time = 0;
+  };
+
+  void OnValue(crdt::PartitionKey partition, Token token, const crdt::RowKey& key,
+               const crdt::Row& row);
+  bool MayEvict(Moment now, crdt::PartitionKey partition) const;
+  void Plan(Moment now, const topology::Placement& placement);
+  void BeginVisit(crdt::PartitionKey partition);
+  // Returns the work done.
+  std::size_t Advance(Moment now, Visit& visit, std::size_t rows_max);
+  void Judge(Moment now, Visit& visit, const CacheScan::Key& key);
+  void Evict(Moment now, const Victim& victim, const CacheScan::Key& key);
+  bool IsBlocked() const;
+
+  const EvictionOptions options_;
+  local::Replica& replica_;
+  const topology::Ring& ring_;
+  local::Ordering& ordering_;
+  Tickets& tickets_;
+  const Leads leads_;
+  std::map<PlacementId, Cache> caches_;
+  std::deque<crdt::PartitionKey> planned_;
+  std::optional<Visit> visit_;
+  ReadGate gate_;
+  std::map<std::uint64_t, Victim> victims_;  // These are keyed by the tickets of their deletes.
+  std::map<Token, bool> is_still_due_;       // A victim that is used meanwhile stays.
+  std::vector<Use> uses_;                    // Each token has one place here, which others share.
+  Instant next_{};
+  std::uint64_t evicted_keys_ = 0;
+};
+
+}  // namespace meridian::node

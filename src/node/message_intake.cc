@@ -1,0 +1,99 @@
+#include "node/message_intake.h"
+
+#include <algorithm>
+
+#include "local/membership/shortage.h"
+
+namespace meridian::node {
+namespace {
+
+// Replicas that fill up together differ by their last writes. A backup and garbage collection both
+// need them to agree, so a scarce disk still takes this much.
+constexpr std::size_t kScarceCatchUpBytes = std::size_t{8} << 20;
+
+template <class... Kinds>
+bool IsMessageOf(const local::RingMessage& message) {
+  return (std::holds_alternative<Kinds>(message) || ...);
+}
+
+bool BringsValue(const crdt::RowUpdate& update) {
+  return std::ranges::any_of(update.row.versions, &crdt::Version::HasClientValue);
+}
+
+// Returns the rows that the message asks its receiver to write or to vote for, or null.
+template <class Variant>
+auto RowsToWriteIn(Variant& message) -> decltype(&std::get<local::Decided>(message).rows) {
+  using Kind = local::VoteCall::Kind;
+  if (auto* const copies = std::get_if<local::Replicate>(&message)) return &copies->rows;
+  if (auto* const notice = std::get_if<local::Decided>(&message)) return &notice->rows;
+  if (auto* const missed = std::get_if<local::CatchUpRows>(&message)) return &missed->rows;
+  auto* const call = std::get_if<local::VoteCall>(&message);
+  const bool is_vote =
+      call != nullptr && (call->kind == Kind::kAccept || call->kind == Kind::kOffer);
+  return is_vote ? &call->vote.rows : nullptr;
+}
+
+bool MayHaveRowsToWrite(const Bytes& body) {
+  const auto number = static_cast<std::uint8_t>(body.front());
+  return number == local::Bundle::kNumber || number == local::Replicate::kNumber ||
+         number == local::Decided::kNumber || number == local::CatchUpRows::kNumber ||
+         number == local::VoteCall::kNumber;
+}
+
+}  // namespace
+
+bool DiskIntake::MayCatchUp(const local::RingMessage& message) {
+  if (caught_up_bytes_ >= kScarceCatchUpBytes) return false;
+  if (const auto* const missed = std::get_if<local::CatchUpRows>(&message)) {
+    for (const crdt::RowUpdate& update : missed->rows)
+      caught_up_bytes_ += BringsValue(update) ? update.ApproximateBytes() : 0;
+  }
+  return true;
+}
+
+// Deletes can write small values too, such as a home's count of keys. Where a quorum needs a scarce
+// disk, all replicas refuse new values, so whatever they still send belongs to a delete.
+bool DiskIntake::Fit(DiskRoom room, ProcessId from, local::RingMessage& message) {
+  if (room < DiskRoom::kScarce) caught_up_bytes_ = 0;
+  if (room != DiskRoom::kScarce) return room != DiskRoom::kNone;
+  if (IsMessageOf<local::SeenProbe, local::CatchUpRows>(message)) return MayCatchUp(message);
+  if (IsMessageOf<local::Trimmed, local::FillRows, local::FilledElsewhere, local::AuditRestore,
+                  local::CopyMend>(message))
+    return false;
+  std::vector<crdt::RowUpdate>* const rows = RowsToWriteIn(message);
+  if (rows == nullptr || std::ranges::none_of(*rows, BringsValue)) return true;
+  const crdt::RowKey& key = rows->front().key;
+  const auto* const list = ring_.ListOf(ring_.PartitionOfToken(key.placement, key.token()));
+  if (from.role == Role::kNode && list != nullptr &&
+      local::ShortageOfQuorum(*list, liveness_).room != DiskRoom::kPlenty)
+    return true;
+  if (IsMessageOf<local::VoteCall>(message)) return false;
+  // Without an id it is not acknowledged.
+  if (auto* const copies = std::get_if<local::Replicate>(&message)) {
+    copies->id = 0;
+    copies->deadline = {};
+  }
+  std::erase_if(*rows, BringsValue);
+  return !rows->empty();
+}
+
+void AddressRows(const topology::Ring& ring, const local::Liveness& liveness,
+                 std::vector<Outgoing>& messages) {
+  if (messages.empty() || !ring.Supports(Capability::kAddressedRows)) return;
+  if (std::ranges::none_of(ring.topology().placements, &topology::Placement::HasLog)) return;
+  for (Outgoing& outgoing : messages) {
+    Message& message = outgoing.message;
+    if (message.to.role == Role::kNode && MayHaveRowsToWrite(message.body))
+      local::AddressTo({liveness.IncarnationOf({message.to.number})}, message.body);
+  }
+}
+
+bool IsOnlyForAddressee(const topology::Ring& ring, const local::RingMessage& message) {
+  const std::vector<crdt::RowUpdate>* const rows = RowsToWriteIn(message);
+  return rows != nullptr && std::ranges::any_of(*rows, [&](const crdt::RowUpdate& update) {
+           const auto* const placement = ring.topology().FindPlacement(update.key.placement);
+           return placement == nullptr || placement->HasLog();
+         });
+}
+
+}  // namespace meridian::node

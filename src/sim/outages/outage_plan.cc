@@ -1,0 +1,210 @@
+#include "sim/outages/outage_plan.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "sim/faults/faults.h"
+#include "sim/world/sim_topology.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::sim {
+namespace {
+
+// The flood wants twice what a link carries.
+constexpr std::uint64_t kSaturatedBytesPerSecond = 200'000;
+constexpr std::size_t kFloodValueBytes = 50'000;
+constexpr Duration kBetweenFloodValues = std::chrono::milliseconds(250);
+
+}  // namespace
+
+const char* Outage::Cause() const {
+  switch (kind) {
+    case Kind::kLowDisks:
+    case Kind::kScarceDisks: return "nearly full";
+    case Kind::kFullDisks: return "is full";
+    case Kind::kHungReads: return "hangs in a read";
+    case Kind::kHungSyncs: return "hangs in a sync";
+    case Kind::kDeadNodes: return "is down";
+    case Kind::kEmptyBesideDead: return "lack a quorum";
+    case Kind::kSaturatedLinks: return "link";
+    case Kind::kEditedStandbys:
+    case Kind::kWipedRegion: break;
+  }
+  return "`meridian ";
+}
+
+OutagePlan::OutagePlan(SimCluster& cluster, Random random)
+    : cluster_(cluster),
+      random_(random),
+      members_(cluster, {std::chrono::seconds(6)}, random_.Fork()) {
+  // A home without standbys is lost with its region.
+  outages_ = {Draw(home().replicas.size() > 1 ? Outage::Kind::kWipedRegion
+                                              : Outage::Kind::kEditedStandbys)};
+  if (outages_.front().kind != Outage::Kind::kWipedRegion && random_.OneIn(4))
+    outages_.push_back(Draw(Outage::Kind::kDeadNodes));
+}
+
+const topology::Placement& OutagePlan::home() const {
+  return *cluster_.topology().FindPlacement(kHomePlacement);
+}
+
+Outage OutagePlan::Draw(Outage::Kind last) {
+  Outage outage{static_cast<Outage::Kind>(random_.Between(0, static_cast<std::uint64_t>(last))),
+                random_.OneIn(2) ? home().home : random_.Pick(cluster_.topology().regions).id};
+  if (!outage.IsOfSpace() && !outage.CostsReplicas()) return outage;
+  outage.is_everywhere = outage.IsOfSpace() && random_.OneIn(5);
+  outage.nodes = cluster_.nodes();
+  if (outage.is_everywhere) return outage;
+  std::erase_if(outage.nodes, [&](ProcessId node) { return node.region != outage.region; });
+  random_.Shuffle(outage.nodes);
+  if (outage.kind == Outage::Kind::kEmptyBesideDead && outage.nodes.size() == 1)
+    outage.kind = Outage::Kind::kHungReads;
+  outage.nodes.resize(
+      outage.kind == Outage::Kind::kEmptyBesideDead ? 2 : random_.Between(1, outage.nodes.size()));
+  return outage;
+}
+
+void OutagePlan::Strike() {
+  for (const Outage& outage : outages_) {
+    for (const ProcessId node : outage.nodes) StrikeNode(outage, node);
+    if (outage.kind == Outage::Kind::kSaturatedLinks) Flood(outage.region);
+    if (outage.kind == Outage::Kind::kEditedStandbys) EditStandbys();
+    if (outage.kind == Outage::Kind::kWipedRegion) Wipe(outage.region);
+  }
+}
+
+void OutagePlan::StrikeNode(const Outage& outage, ProcessId node) {
+  SimProcess& process = cluster_.at(node);
+  switch (outage.kind) {
+    case Outage::Kind::kLowDisks: return process.SetRoom(DiskRoom::kLow);
+    case Outage::Kind::kScarceDisks: return process.SetRoom(DiskRoom::kScarce);
+    case Outage::Kind::kFullDisks: return process.SetRoom(DiskRoom::kNone);
+    case Outage::Kind::kHungReads: return process.SetReadsHang(true);
+    case Outage::Kind::kHungSyncs: return process.SetStalled(true);
+    default: break;
+  }
+  if (process.up()) cluster_.Crash(node, false);
+  if (outage.kind != Outage::Kind::kEmptyBesideDead || node == outage.nodes.front()) return;
+  cluster_.LoseDisk(node);
+  cluster_.Start(node);
+}
+
+// Large values leave the home's region, as merged rows and as answers to a distant reader.
+void OutagePlan::Flood(RegionId region) {
+  if (is_healed_) return;
+  cluster_.network().SetRate(kSaturatedBytesPerSecond);
+  const Bytes value(kFloodValueBytes, 'v');
+  cluster_.Ask(NodeProcess(home().home, {1}),
+               api::Put{{"last", std::to_string(random_.Below(8))}, value},
+               [](const api::ClientAnswer&) {});
+  if (const ProcessId reader = NodeProcess(region, {1}); cluster_.IsUp(reader)) {
+    const RedisConnectionOptions options{.has_usual_room = true, .spaces = {"jobs"}};
+    std::make_shared<RedisConnection>(cluster_, reader, options)
+        ->Send({{"EVAL_RO", "return string.rep('v', ARGV[1])", "0", std::to_string(value.size())}},
+               [](std::size_t, const Bytes&) {});
+  }
+  cluster_.queue().After(kBetweenFloodValues, [this, region] { Flood(region); });
+}
+
+// It adds a standby, drops one, or swaps one for another.
+void OutagePlan::EditStandbys() {
+  topology::Topology next = cluster_.topology();
+  ++next.epoch.value;
+  topology::Placement& edited = next.placements.back();
+  const auto members = static_cast<std::uint16_t>(edited.replicas.size());
+  if (members < 3)
+    edited.replicas[{static_cast<std::uint16_t>(members + 1)}] = edited.replicas.at(edited.home);
+  if (members == 3 || (members == 2 && random_.OneIn(2)))
+    edited.replicas.erase({edited.home == RegionId{1} ? std::uint16_t{2} : std::uint16_t{1}});
+  if (members == 1)
+    edited.survives = random_.OneIn(2) ? topology::Survives::kNode : topology::Survives::kRegion;
+  cluster_.Ask(NodeProcess({1}, {1}),
+               api::ApplyTopology{next.epoch.value, topology::WriteTopology(next)},
+               [](const api::ClientAnswer&) {});
+}
+
+// An empty region has only its clocks to tell which incarnations it has used, so those never go
+// back.
+void OutagePlan::Wipe(RegionId region) {
+  for (const auto* const all : {&cluster_.nodes(), &cluster_.gateways()}) {
+    for (const ProcessId process : *all) {
+      const Duration step =
+          random_.OneIn(3) ? DrawBetween(random_, {}, std::chrono::seconds(90)) : Duration{};
+      cluster_.at(process).StepWallClock(process.region == region || random_.OneIn(2) ? step
+                                                                                      : -step);
+      if (process.region != region) continue;
+      cluster_.Crash(process, false);
+      if (process.role == Role::kNode) cluster_.LoseDisk(process);
+      cluster_.queue().After(DrawBetween(random_, std::chrono::seconds(1), std::chrono::seconds(3)),
+                             [this, process] { cluster_.Start(process); });
+    }
+  }
+  members_.Start();
+}
+
+void OutagePlan::Heal() {
+  is_healed_ = true;
+  members_.Stop();
+  cluster_.network().SetRate(0);
+  for (const ProcessId node : cluster_.nodes()) {
+    SimProcess& process = cluster_.at(node);
+    process.SetRoom(DiskRoom::kPlenty);
+    process.SetStalled(false);
+    process.SetReadsHang(false);
+    if (!process.up()) cluster_.Start(node);
+  }
+}
+
+bool OutagePlan::HomeOutlasts(RegionId region) const {
+  if (!home().replicas.contains(region)) return true;
+  return home().survives == topology::Survives::kRegion ? home().replicas.size() == 3
+                                                        : region != home().home;
+}
+
+bool OutagePlan::MayFail(const SteadyClient& client) const {
+  const bool is_of_home = client.door == SteadyClient::Door::kHome;
+  const auto strikes = [&](const Outage& one) { return one.Strikes(client.node.region); };
+  if (outages_.size() > 1) return is_of_home || std::ranges::any_of(outages_, strikes);
+  const Outage& outage = outages_.front();
+  const bool is_minority = outage.nodes.size() == 1 && home().replicas.at(home().home) == 3;
+  if (is_minority || outage.kind == Outage::Kind::kEditedStandbys) return false;
+  if (outage.kind == Outage::Kind::kSaturatedLinks)
+    return is_of_home && client.node.region != home().home;
+  if (outage.kind > Outage::Kind::kScarceDisks)
+    return strikes(outage) || (is_of_home && !HomeOutlasts(outage.region));
+  if (client.act != SteadyClient::Act::kWrite) return false;
+  if (!is_of_home || outage.is_everywhere) return strikes(outage);
+  // The home moves to a standby with room, but that may need the scarce region as its own standby.
+  const bool needs_it =
+      home().replicas.size() == 1 ||
+      (outage.kind == Outage::Kind::kScarceDisks && home().survives == topology::Survives::kRegion);
+  return needs_it && !HomeOutlasts(outage.region);
+}
+
+bool OutagePlan::NeedsOperator(const SteadyClient& client) const {
+  const Outage& outage = outages_.front();
+  return outage.kind == Outage::Kind::kWipedRegion && client.door == SteadyClient::Door::kHome &&
+         !HomeOutlasts(outage.region);
+}
+
+std::string OutagePlan::ToString() const {
+  static constexpr const char* kNames[] = {"low disks",
+                                           "scarce disks",
+                                           "full disks",
+                                           "hung reads",
+                                           "hung syncs",
+                                           "dead nodes",
+                                           "a dead and an empty node",
+                                           "saturated links",
+                                           "edited standbys",
+                                           "wiped disks"};
+  std::string text;
+  for (const Outage& outage : outages_) {
+    text.append("; ").append(kNames[static_cast<int>(outage.kind)]);
+    if (outage.nodes.empty()) text.append(" r").append(std::to_string(outage.region.value));
+    for (const ProcessId node : outage.nodes) text.append(" ").append(meridian::ToString(node));
+  }
+  return text;
+}
+
+}  // namespace meridian::sim

@@ -1,0 +1,155 @@
+// A placement with `evict_above` stays near that size, and alike in all regions.
+
+#include <gmock/gmock.h>
+
+#include <cstdlib>
+
+#include "support/redis_regions.h"
+
+namespace meridian::sim {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+class SimulatedCache : public RedisRegions {
+ public:
+  static constexpr std::uint64_t kBytes = 256 << 10;
+
+  static ClusterOptions WithCache(const TopologyShape& shape) {
+    ClusterOptions options;
+    options.topology = MakeTopology(shape);
+    options.topology.placements.front().evict_above = kBytes;
+    options.erase_at_once = 256;
+    return options;
+  }
+  explicit SimulatedCache(ClusterOptions options) : RedisRegions(std::move(options)) {}
+
+  // Returns the bytes that the region's first replicas show, as a part of the cache's size.
+  double Fullness(RegionId region) {
+    const topology::Ring& ring = s.cluster().ring(region);
+    std::size_t bytes = 0;
+    for (const NodeId node : ring.Nodes()) {
+      Bytes open;
+      types::KeyView view;
+      const auto count = [&](const Entry& entry) {
+        const crdt::RowKey key = OrStop(crdt::ParseStorageKey(entry.key));
+        if (key.placement != PlacementId{1}) return false;
+        if (ring.ListOf(ring.PartitionOfToken({1}, key.token()))->nodes.front() != node)
+          return true;
+        if (std::exchange(open, key.key) != key.key) view = {crdt::Policy::kLww, NowMs(1)};
+        const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
+        if (view.Add(key.element, row)) bytes += row.versions.back().value.value_or("").size();
+        return true;
+      };
+      OrStop(s.cluster().at(NodeProcess(region, node)).disk().Scan(Column::kData, {}, {}, count));
+    }
+    return static_cast<double>(bytes) / kBytes;
+  }
+  void Write(int count, std::uint16_t region = 1) {
+    for (int i = 0; i < count; ++i)
+      ASSERT_EQ(Send(NodeOf(region), {{"SET", std::to_string(written++), Bytes(1024, 'v')}}),
+                "+OK\r\n");
+  }
+
+  int written = 0;
+};
+
+// Writes the cache to five times its size in all regions, and returns the promise that it has
+// broken.
+std::string BrokenByCache(std::uint64_t seed, node::EvictionOptions eviction = {}) {
+  Random random(seed);
+  TopologyShape shape{.nodes = static_cast<std::uint32_t>(random.Between(1, 4)),
+                      .partition_bits = static_cast<unsigned>(random.Between(0, 6)),
+                      .regions = static_cast<std::uint16_t>(random.Between(1, 3))};
+  shape.n = shape.pair_n = std::min(shape.nodes, 3U);
+  ClusterOptions options = SimulatedCache::WithCache(shape);
+  options.eviction = eviction;
+  if (random.OneIn(2)) options.eviction.rows_of_a_turn = 100;
+  if (random.OneIn(2)) options.cache.keeps = milliseconds(100);
+  SimulatedCache cache(options);
+  cache.s.Put(cache.NodeOf(1), "oldest", "kept", {.space = "pair"});
+  for (std::size_t bytes = 0, step = 1; bytes < 5 * SimulatedCache::kBytes; ++step) {
+    const ProcessId node = random.Pick(cache.s.cluster().nodes());
+    const Bytes key = std::to_string(step);
+    const Bytes value(random.Between(100, 2000), 'v');
+    const bool is_hash = random.OneIn(4);
+    const Bytes reply = cache.Send(node, {is_hash ? RedisWords{"HSET", key, "a", value, "b", value}
+                                                  : RedisWords{"SET", key, value}});
+    if (reply.starts_with('-')) return "failed: " + reply;
+    bytes += value.size() * (is_hash ? 2 : 1);
+    cache.Send(node, {{"EXISTS", std::to_string(random.Below(step))}});
+    if (step % 400 == 0) {
+      cache.s.Crash(node);
+      cache.s.Restart(node);
+      cache.s.RunFor(seconds(2));
+    }
+    if (step % 25 != 0 || bytes < SimulatedCache::kBytes) continue;
+    const double fullness = cache.Fullness(node.region);
+    if (fullness < 0.7 || fullness > 1.3) return "size: " + std::to_string(fullness);
+  }
+  if (cache.s.Get(cache.NodeOf(1), "oldest", {.space = "pair"}).values.empty())
+    return "another placement has lost a key";
+  const std::string differences = cache.s.RunUntilQuiet();
+  return differences + cache.s.Violated();
+}
+
+TEST(EvictionSwarmTest, SeedsKeepThePromises) {
+  const char* const wanted = std::getenv("MERIDIAN_EVICTION_SEEDS");
+  for (std::uint64_t seed = 1; seed <= (wanted == nullptr ? 6 : std::stoul(wanted)); ++seed)
+    EXPECT_EQ(BrokenByCache(seed), "") << seed;
+}
+
+TEST(PlantedBugsInEvictionTest, ACacheThatEvictsTooMuchOrTooLateIsFound) {
+  EXPECT_THAT(BrokenByCache(1, {.kept_percent = 10}), testing::StartsWith("size: 0."));
+  EXPECT_THAT(BrokenByCache(1, {.begins_at_percent = 200}), testing::StartsWith("size: 1."));
+}
+
+TEST(EvictionTest, TheOldestGoFirstUnlessTheyAreRead) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
+  for (int round = 0; round < 10; ++round) {
+    cache.Write(50);
+    EXPECT_EQ(cache.Say(1, "EXISTS 0"), "1");
+  }
+  EXPECT_EQ(cache.Say(1, "EXISTS 1 2 3 100"), "0");
+  EXPECT_EQ(cache.Say(1, "EXISTS 400 450 499"), "3");
+}
+
+TEST(EvictionTest, NeitherOverwritesNorAFullDiskEvict) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
+  for (int round = 0; round < 5; ++round, cache.written = 0) cache.Write(150);
+  for (const ProcessId node : cache.s.cluster().nodes()) cache.s.SetRoom(node, DiskRoom::kLow);
+  cache.s.RunFor(seconds(5));
+  EXPECT_EQ(cache.Say(1, "DBSIZE"), "150");
+}
+
+TEST(EvictionTest, ItLosesToAConcurrentWrite) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 2}));
+  cache.Write(200);
+  cache.Sync();
+  cache.Isolate();
+  EXPECT_EQ(cache.Say(2, "SET 0 new"), "OK");
+  cache.Write(150);
+  cache.s.RunFor(seconds(2));
+  EXPECT_EQ(cache.Say(1, "GET 0"), "nil");
+  cache.Sync();
+  EXPECT_EQ(cache.Say(1, "GET 0"), "new");
+}
+
+TEST(EvictionTest, ASmallerSizeTakesEffectWithoutAWriteAndThenNothingIsRead) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
+  cache.Write(200);
+  topology::Topology next = cache.s.topology();
+  ++next.epoch.value;
+  next.placements.front().evict_above /= 4;
+  ASSERT_EQ(cache.s.Apply(cache.NodeOf(1), next).status, api::Status::kOk);
+  cache.s.RunFor(seconds(20));
+  EXPECT_NEAR(cache.Fullness({1}), 0.25, 0.04);
+  const SimStorage& disk = cache.s.cluster().at(cache.NodeOf(1)).disk();
+  const std::uint64_t read = disk.rows_read();
+  cache.s.RunFor(seconds(5));
+  EXPECT_LT(disk.rows_read() - read, 30U);
+}
+
+}  // namespace
+}  // namespace meridian::sim

@@ -1,0 +1,42 @@
+#include <gmock/gmock.h>
+
+#include "sim/simulation.h"
+
+namespace meridian::sim {
+namespace {
+
+TEST(OutageSwarmTest, SeedsKeepThePromises) {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    const RunReport report = RunSeed(seed, {.outages = true});
+    EXPECT_THAT(report.violations, testing::IsEmpty()) << "--outages --seed " << seed;
+    EXPECT_GT(report.figures.acknowledged, 100U) << seed;
+  }
+}
+
+TEST(OutageSwarmTest, ASeedLeavesOneTrace) {
+  EXPECT_EQ(RunSeed(1, {.outages = true}).trace_hash, RunSeed(1, {.outages = true}).trace_hash);
+}
+
+bool IsFoundInOutages(Plant plant, const std::string& beginning) {
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    for (const std::string& violation : RunSeed(seed, {.plant = plant}).violations) {
+      if (violation.starts_with(beginning)) return true;
+    }
+  }
+  return false;
+}
+
+TEST(PlantedBugsInOutagesTest, HealthThatPeersAreNotToldIsFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideHealth, "readiness: "));
+}
+
+TEST(PlantedBugsInOutagesTest, AStatusThatSaysNothingIsFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: "));
+}
+
+TEST(PlantedBugsInOutagesTest, AHomeThatStaysOnALowDiskIsFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kUnfitStandbys, "stopped: the home's writes"));
+}
+
+}  // namespace
+}  // namespace meridian::sim
