@@ -126,6 +126,12 @@ TEST(RefillSwarmTest, NothingIsLostOrComesBack) {
   }
 }
 
+// A node writes by itself just as the system is taken for quiet.
+TEST(RefillSwarmTest, ALateWriteIsAwaited) {
+  for (const std::uint64_t seed : {3156U, 4288U})
+    EXPECT_EQ(RefillStorm(seed, Plant::kNothing).Run(), "");
+}
+
 void ExpectFoundInARefill(Plant plant, const std::string& finding) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     if (RefillStorm(seed, plant).Run().find(finding) != std::string::npos) return;

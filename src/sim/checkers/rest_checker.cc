@@ -147,7 +147,8 @@ std::optional<std::string> ComplaintOfFigures(SimCluster& cluster) {
     if (!answers.contains(process)) return ToString(process) + " does not answer for its figures";
     if (auto complaint = ComplaintIn(ToString(process), answers.at(process))) return complaint;
   }
-  return std::nullopt;
+  // The asking took time, in which a node may have written by itself, as when a key expires.
+  return DifferenceOfReplicas(cluster);
 }
 
 }  // namespace meridian::sim

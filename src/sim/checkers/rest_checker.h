@@ -18,7 +18,8 @@ namespace meridian::sim {
 std::optional<std::string> DifferenceOfReplicas(SimCluster& cluster);
 
 // What the gateways' and nodes' own figures say against rest. Runs the cluster for some
-// milliseconds: the figures are asked for as an operator would.
+// milliseconds: the figures are asked for as an operator would. Then it compares the replicas
+// again.
 std::optional<std::string> ComplaintOfFigures(SimCluster& cluster);
 
 }  // namespace meridian::sim
