@@ -123,5 +123,17 @@ TEST_F(AilingNodesTest, AScarceMajorityRefusesValuesAtOnceAndServesTheRest) {
   EXPECT_EQ(r_.AwaitNoRows(), "");
 }
 
+TEST(SilentReplicaTest, AListingWaitsForItOnlyOnce) {
+  Scenario s(TopologyShape{.nodes = 3, .partition_bits = 8, .regions = 1});
+  s.RunFor(seconds(2));
+  for (int i = 0; i < 20; ++i) s.Put(Scenario::Node(1, 1), std::to_string(i), "v");
+  s.Cut(Scenario::Node(1, 1), Scenario::Node(1, 3));
+  const api::ClientAnswer answer = s.Ask(Scenario::Node(1, 1), api::ListKeys{"default"});
+  ASSERT_EQ(answer.status, api::Status::kOk) << answer.message;
+  const auto page = OrStop(Decode<api::KeyPage>(answer.values.at(0)));
+  EXPECT_EQ(page.keys.size(), 20U);
+  EXPECT_EQ(page.next, "");
+}
+
 }  // namespace
 }  // namespace meridian::sim

@@ -11,6 +11,8 @@
 namespace meridian::local {
 namespace {
 
+constexpr Duration kAskedLastFor = std::chrono::seconds(5);
+
 // The last key that every answer has told of; nothing when all have told of all.
 std::optional<Bytes> LastToldByAll(const std::vector<const RangeRead*>& pages, bool backward) {
   std::optional<Bytes> last;
@@ -105,7 +107,13 @@ void RangeCoordinator::Ask(Moment now, std::uint64_t id, Pending& read, std::siz
   const Bytes body = Pack(ReadRange{
       id, order.partition, order.from, order.to, order.backward, order.rows_max, order.with_seen,
       RequestDeadline::Until(now.monotonic, read.deadline), order.life, order.wish});
-  for (const NodeId node : HealthyOf(*list, liveness_, self()).primaries) {
+  std::vector<NodeId> nodes = HealthyOf(*list, liveness_, self()).primaries;
+  // A listing reads many ranges, and must not wait for the same silent node at each.
+  std::erase_if(asked_last_until_, [&](const auto& one) { return one.second <= now.monotonic; });
+  if (!asked_last_until_.empty())
+    std::ranges::stable_partition(nodes,
+                                  [&](NodeId node) { return !asked_last_until_.contains(node); });
+  for (const NodeId node : nodes) {
     if (count == 0) return;
     if (node == self() || std::ranges::find(read.asked, node) != read.asked.end()) continue;
     read.asked.push_back(node);
@@ -115,6 +123,7 @@ void RangeCoordinator::Ask(Moment now, std::uint64_t id, Pending& read, std::siz
 }
 
 void RangeCoordinator::OnRangeRead(NodeId from, RangeRead answer) {
+  asked_last_until_.erase(from);
   const auto at = reads_.find(answer.id);
   if (at == reads_.end()) return;
   Pending& read = at->second;
@@ -140,7 +149,9 @@ void RangeCoordinator::FollowView(Moment now) {
 
 void RangeCoordinator::Step(Moment now, std::uint64_t id, Pending& read) {
   std::erase_if(read.asked, [&](NodeId node) {
-    return std::ranges::find(read.answers, node, &Answer::from) == read.answers.end();
+    if (std::ranges::find(read.answers, node, &Answer::from) != read.answers.end()) return false;
+    asked_last_until_[node] = now.monotonic + kAskedLastFor;
+    return true;
   });
   Ask(now, id, read, read.order.r);
   timers_.Arm(std::min(now.monotonic + read.order.timeout / kStepsPerTimeout, read.deadline), id);

@@ -126,6 +126,7 @@ class RangeCoordinator {
   const Liveness& liveness_;
   std::uint64_t last_id_ = 0;
   ReadMap reads_;
+  std::map<NodeId, Instant> asked_last_until_;  // These have left a read unanswered.
   TimerQueue timers_;
   std::vector<RangeOutcome> outcomes_;
 };

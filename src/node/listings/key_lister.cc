@@ -69,6 +69,11 @@ bool KeyLister::OnRange(Moment now, local::RangeOutcome& outcome) {
   const auto at = listings_.find(read.mapped());
   if (at == listings_.end()) return true;
   Listing& listing = at->second;
+  // This read had only what the earlier ones had left of the time.
+  if (outcome.end.status == local::OutcomeStatus::kTimedOut && listing.has_passed_partition) {
+    EndEarly(at);
+    return true;
+  }
   if (outcome.end.status != local::OutcomeStatus::kDone) {
     End(at, AnswerOf(now.wall, outcome.end, Shown::kValues, ring_.topology(), signer_));
     return true;
@@ -95,6 +100,7 @@ void KeyLister::TakeParts(Moment now, ListingMap::iterator at) {
     }
     Close(listing);  // keys do not go on in the next partition
     ++listing.first.partition.value;
+    listing.has_passed_partition = true;
   }
   if (listing.from.empty()) {
     listing.parts_at_once = std::min(2 * listing.parts_at_once, kPartsAtOnce);
@@ -102,11 +108,16 @@ void KeyLister::TakeParts(Moment now, ListingMap::iterator at) {
   if (listing.first.partition.value == ring_.topology().partitions()) return answer();
   const bool is_late = now.monotonic >= listing.stops;
   if (!is_late) return ReadOn(now, at->first, listing);
+  EndEarly(at);
+}
+
+void KeyLister::EndEarly(ListingMap::iterator at) {
+  Listing& listing = at->second;
   const auto range = local::PartitionRange::Of(listing.first, ring_.topology().partition_bits);
   listing.page.next = listing.open           ? listing.open_start
                       : listing.from.empty() ? range.begin
                                              : listing.from;
-  answer();
+  End(at, {.values = {Encode(listing.page)}});
 }
 
 bool KeyLister::AddRows(Moment now, Listing& listing, local::RangeOutcome& page) {

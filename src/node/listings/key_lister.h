@@ -61,6 +61,7 @@ class KeyLister {
     std::uint32_t rows_at_once = 0;  // of each part
     std::size_t dead_rows = 0;       // These were read and show nothing.
     std::size_t awaited = 0;
+    bool has_passed_partition = false;
     BatchId after;
     api::KeyPage page;
     std::optional<api::ListedKey> open;  // the key whose rows are being read
@@ -71,6 +72,8 @@ class KeyLister {
 
   void ReadOn(Moment now, std::uint64_t id, Listing& listing);
   void TakeParts(Moment now, ListingMap::iterator at);
+  // Answers with what it has, and with the place from which to go on.
+  void EndEarly(ListingMap::iterator at);
   // False when the page is full.
   bool AddRows(Moment now, Listing& listing, local::RangeOutcome& page);
   bool AddRow(std::uint64_t now_ms, Listing& listing, const local::StoredRow& row);
