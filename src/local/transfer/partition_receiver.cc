@@ -30,6 +30,9 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
   if (jobs_.empty()) {
     began_ = now.monotonic;
     added_ = ended_ = 0;
+    earlier_rows_ += std::exchange(rows_, 0);
+    earlier_bytes_ += std::exchange(bytes_, 0);
+    rows_new_ = 0;
     paces_.clear();
     window_ = FillWindow(intake_.window_bytes);
   }
@@ -295,8 +298,9 @@ void PartitionReceiver::Describe(Moment now, api::Report& report) const {
   report.Gauge("partitions_filling",
                "Partitions that are bootstrapping from peers, and serve no reads yet.",
                idle() ? 0 : fill.partitions - fill.filled);
-  report.Counter("fill_rows_received_total", "Rows received by bootstrap.", fill.rows);
-  report.Counter("fill_bytes_received_total", "Bytes received by bootstrap.", fill.bytes);
+  report.Counter("fill_rows_received_total", "Rows received by bootstrap.", earlier_rows_ + rows_);
+  report.Counter("fill_bytes_received_total", "Bytes received by bootstrap.",
+                 earlier_bytes_ + bytes_);
 }
 
 }  // namespace meridian::local

@@ -44,7 +44,7 @@ struct PartitionReceiverOptions {
 struct ReceiveProgress {
   std::size_t partitions = 0;  // of the fill that runs, or of the last one
   std::size_t filled = 0;
-  std::uint64_t rows = 0;      // that came since this process started
+  std::uint64_t rows = 0;      // that came in it
   std::uint64_t rows_new = 0;  // of these, that brought something
   std::uint64_t bytes = 0;
   double share = 1;              // of the whole, 0 to 1
@@ -159,6 +159,8 @@ class PartitionReceiver final : public Part {
   std::uint64_t rows_ = 0;
   std::uint64_t rows_new_ = 0;
   std::uint64_t bytes_ = 0;
+  std::uint64_t earlier_rows_ = 0;  // These two are of the fills before this one.
+  std::uint64_t earlier_bytes_ = 0;
   Instant began_{};
   Instant ended_at_{};
 };
