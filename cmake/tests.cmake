@@ -175,7 +175,7 @@ endforeach()
 if(MERIDIAN_SANITIZE STREQUAL "thread")
   # What has threads, without the client library, is half the compiling.
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io
-                ONLY "/(client_port|committer|deletion|driver|hmac_signer|name_lookup|.*storage|rocksdb_fault|zmq_ring)"
+                ONLY "/(client_port|committer|deletion|driver|hmac_signer|moved_peers|name_lookup|.*storage|rocksdb_fault|zmq_ring)"
                 LIBRARIES meridian_test_support meridian_io LISTENS)
 else()
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io

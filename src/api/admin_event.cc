@@ -98,6 +98,8 @@ std::optional<AdminAction> ActionOf(const Command& command) {
           [](const NoteRestore& m) {
             if (const auto region = BackedUpRegionIn(m))
               return Single(kBackupCompleteAction, *region);
+            if (m.space.starts_with(kGiveUpNotePrefix))
+              return Background("home give-up", m.space.substr(kGiveUpNotePrefix.size()));
             return Series("restore", "by writes to namespace " + m.space);
           },
           [](const NoteFlush& m) { return Series("flush", "namespace " + m.space); },

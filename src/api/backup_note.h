@@ -27,4 +27,7 @@ inline std::optional<std::string> BackedUpRegionIn(const NoteRestore& note) {
   return note.space.substr(kBackupNotePrefix.size());
 }
 
+// `meridian home give-up` tells the log in the same way. The home's name follows this.
+inline constexpr std::string_view kGiveUpNotePrefix = "/give-up/";
+
 }  // namespace meridian::api

@@ -100,6 +100,8 @@ class ClosedHomeTest(SandboxTest):
         for rival in rivals:
             rival.send(("SETNX", "lock", "bob"))
         self.says("meridian status", 1, f"problem: {closed}")
+        self.assertNotIn("queues serves", self.shell("meridian status", None))
+        self.says("meridian region check us-east --wait 60", 0, closed)
         self.says("meridian home status", 1, "`meridian home give-up queues`")
         self.assertIn("grants its locks", self.box.try_run("home", "give-up", "queues").stdout)
         self.assertEqual(self.connect(7231).many([("SELECT", 1), ("INCR", "was-empty")])[1], 1)
@@ -111,6 +113,7 @@ class ClosedHomeTest(SandboxTest):
         self.assertEqual(self.connect(7131).many([("SELECT", 1), ("INCR", "was-empty")])[1], 2)
         wait_until(lambda: self.box.try_run("status").returncode == 0, "the problem to end")
         self.says("meridian home status", 0, "and serves")
+        self.says("meridian events", 0, "home give-up")
         self.says("meridian home give-up queues", 0, "has no closed database")
 
 

@@ -100,8 +100,9 @@ TEST(EvictionSwarmTest, SeedsKeepThePromises) {
     EXPECT_EQ(BrokenByCache(seed), "") << seed;
 }
 
-TEST(PlantedBugsInEvictionTest, ACacheThatEvictsTooMuchOrTooLateIsFound) {
-  EXPECT_THAT(BrokenByCache(1, {.kept_percent = 10}), testing::StartsWith("size: 0."));
+TEST(PlantedBugsInEvictionTest, ACacheThatEvictsTooEarlyOrTooLateIsFound) {
+  EXPECT_THAT(BrokenByCache(1, {.begins_at_percent = 60, .kept_percent = 45}),
+              testing::StartsWith("size: 0."));
   EXPECT_THAT(BrokenByCache(1, {.begins_at_percent = 200}), testing::StartsWith("size: 1."));
 }
 
@@ -142,7 +143,7 @@ TEST(EvictionTest, ASmallerSizeTakesEffectWithoutAWriteAndThenNothingIsRead) {
   topology::Topology next = cache.s.topology();
   ++next.epoch.value;
   next.placements.front().evict_above /= 4;
-  ASSERT_EQ(cache.s.Apply(cache.NodeOf(1), next).status, api::Status::kOk);
+  ASSERT_EQ(cache.s.Apply(cache.NodeOf(1), next).message, "");
   cache.s.RunFor(seconds(20));
   EXPECT_NEAR(cache.Fullness({1}), 0.25, 0.04);
   const SimStorage& disk = cache.s.cluster().at(cache.NodeOf(1)).disk();

@@ -245,6 +245,21 @@ TEST(AwaitedHomeTest, ItStaysClosedUntilItIsRestoredWhicheverRegionWasTold) {
   EXPECT_THAT(h.s.Status(h.Replica(1)), testing::HasSubstr(R"("problems":{})"));
 }
 
+TEST(AwaitedHomeTest, ItsClientsLearnWhyTheyHaveWaited) {
+  BackupSchedule h(topology::Survives::kUnset);
+  for (std::size_t place = 0; place < 3; ++place) {
+    h.asked = h.Replica(1, place);
+    ASSERT_TRUE(
+        h.Send({api::HomeBackupStep::Kind::kAwait, {h.s.topology().FindNamespace("jobs")->id}}));
+  }
+  const HomeClients::Sent near = h.Begin(h.Replica(1, 2), {{"INCR", "n"}});
+  const HomeClients::Sent far = h.Begin(h.In(2), {{"GET", "n"}});
+  h.s.RunFor(std::chrono::seconds(29));
+  EXPECT_THAT(h.s.Status(h.In(2)), testing::HasSubstr("being restored from a backup"));
+  EXPECT_THAT(h.Await(near), testing::HasSubstr("being restored from a backup"));
+  EXPECT_THAT(h.Await(far), testing::HasSubstr("being restored from a backup"));
+}
+
 TEST(AwaitedHomeTest, OneWithoutALogOpensWhenItIsGivenUp) {
   BackupSchedule h(topology::Survives::kUnset);
   h.asked = h.Replica(1);

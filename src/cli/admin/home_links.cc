@@ -191,12 +191,35 @@ Result<api::HomeReport> HomeReportIn(const api::ClientAnswer& answer) {
               "status`), or is loading, which `meridian region undrain --force` ends");
 }
 
+std::vector<Answer> AskNodesOf(const topology::Region& region) {
+  std::vector<topology::Address> nodes;
+  nodes.reserve(region.nodes.size());
+  for (const topology::Node& node : region.nodes) nodes.push_back(node.http);
+  return AskAll(nodes);
+}
+
+std::string HindranceIn(const std::vector<Answer>& answers, const std::string& home) {
+  for (const Answer& answer : answers) {
+    if (!answer.status) continue;
+    const nlohmann::json problems = answer.status->value("problems", nlohmann::json());
+    for (const std::string& subject : {"home " + home, "log of " + home, std::string("loading")}) {
+      if (problems.contains(subject)) return problems.value(subject, "");
+    }
+  }
+  return {};
+}
+
 HomeSurveys SurveyHomesFor(const topology::Topology& topology, RegionId region) {
   HomeLinks links(topology);
   HomeSurveys surveys;
   for (const topology::Placement& placement : topology.placements) {
     if (HasStandbys(placement) && topology.MayEnter(placement.id, region)) {
       surveys[placement.id] = links.Survey(placement);
+    } else if (placement.IsHome() && placement.home == region) {
+      surveys[placement.id] = {
+          .topology = &topology,
+          .placement = &placement,
+          .hindrance = HindranceIn(AskNodesOf(*topology.FindRegion(region)), placement.name)};
     }
   }
   return surveys;

@@ -17,6 +17,7 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "cli/admin/home_survey.h"
+#include "cli/sandbox/probe.h"
 #include "io/loop/event_loop.h"
 #include "io/zmq/client_link.h"
 
@@ -60,7 +61,13 @@ class HomeLinks {
 // Returns the report that an answer begins with, or else the answer's message.
 Result<api::HomeReport> HomeReportIn(const api::ClientAnswer& answer);
 
-// Surveys each home with standbys that clients of that region can use.
+// A home without standbys has no log to report on it, so the status of its nodes has to do. The
+// hindrance is empty unless one of them says why that home fails commands.
+std::vector<Answer> AskNodesOf(const topology::Region& region);
+std::string HindranceIn(const std::vector<Answer>& answers, const std::string& home);
+
+// Surveys each home with standbys that clients of that region can use. Of the region's other homes
+// it has only the hindrance.
 HomeSurveys SurveyHomesFor(const topology::Topology& topology, RegionId region);
 
 }  // namespace meridian::cli

@@ -123,18 +123,11 @@ void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
 
 // Such a home serves whenever its region has a quorum, unless a node there says why it does not.
 void AddHomeWithoutStandbys(const std::string& name, const topology::Region& region, View& view) {
-  std::vector<topology::Address> nodes;
-  nodes.reserve(region.nodes.size());
-  for (const topology::Node& node : region.nodes) nodes.push_back(node.http);
-  const std::vector<Answer> answers = AskAll(nodes);
+  const std::vector<Answer> answers = AskNodesOf(region);
   const bool serves = std::ranges::any_of(answers, &Answer::is_ready);
   view.json[name] = {{"home", region.name}, {"serves", serves}, {"survives", nullptr}};
-  for (const Answer& answer : answers) {
-    const json problems = answer.status ? answer.status->value("problems", json()) : json();
-    for (const std::string& subject : {"home " + name, "log of " + name, std::string("loading")}) {
-      if (problems.contains(subject)) return AddHindrance(name, problems.value(subject, ""), view);
-    }
-  }
+  if (const std::string hindrance = HindranceIn(answers, name); !hindrance.empty())
+    return AddHindrance(name, hindrance, view);
   view.text += "home " + name + " is in " + region.name + ", has no standbys, and " +
                (serves ? "serves" : Wrong("does not serve: no node there is ready")) + '\n';
   if (!serves) view.code = std::max(view.code, kExitNo);

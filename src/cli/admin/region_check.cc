@@ -91,10 +91,6 @@ void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionRep
     report.text += "See `meridian home status`.\n";
     return;
   }
-  if (!survey.hindrance.empty()) {
-    report.json["homes_not_serving"].push_back(name);
-    report.text += "The " + survey.hindrance + ".\n";
-  }
   report.text += "Home " + name + " is in " + survey.NameOf(where) + ". ";
   report.text += survey.placement->replicas.contains(region)
                      ? "Losing " + survey.NameOf(region) + " would cost it " +
@@ -109,8 +105,12 @@ void TellOfHomes(const topology::Topology& topology, RegionId region, const Home
   report.json["homes_not_serving"] = json::array();
   for (const topology::Placement& placement : topology.placements) {
     if (!placement.IsHome() || !topology.MayEnter(placement.id, region)) continue;
+    const auto survey = surveys.find(placement.id);
+    if (survey != surveys.end() && !survey->second.hindrance.empty()) {
+      report.json["homes_not_serving"].push_back(placement.name);
+      report.text += "Problem: " + survey->second.hindrance + ".\n";
+    }
     if (HasStandbys(placement)) {
-      const auto survey = surveys.find(placement.id);
       if (survey != surveys.end()) TellOfHomeWithStandbys(survey->second, region, report);
       continue;
     }

@@ -222,7 +222,13 @@ std::string HomesText(const topology::Topology& topology, const std::vector<Page
       const json homes = page.status ? page.status->value("homes", json()) : json();
       if (homes.contains(placement.name)) told.emplace_back(page.region, homes[placement.name]);
     }
-    text += HomeLineOfStatus(placement.name, told);
+    const auto tells_of_hindrance = [&](const Page& page) {
+      return page.status &&
+             page.status->value("problems", json()).contains("home " + placement.name);
+    };
+    // Otherwise it has its line among the problems.
+    if (std::ranges::none_of(pages, tells_of_hindrance))
+      text += HomeLineOfStatus(placement.name, told);
   }
   return text.empty() ? text : '\n' + text;
 }

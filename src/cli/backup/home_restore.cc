@@ -7,8 +7,10 @@
 #include <tuple>
 #include <utility>
 
+#include "api/backup_note.h"
 #include "cli/admin/consent.h"
 #include "cli/admin/home_links.h"
+#include "cli/backup/admin_records.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
@@ -218,7 +220,8 @@ void CloseLostHomes(const HomeRestoreTerms& terms, RegionId region) {
 }
 
 int GiveUpRestore(const topology::Topology& topology, const topology::Placement& home, bool yes) {
-  RegionCopies nodes(topology, RegionToAsk(topology, home));
+  const topology::Region& region = RegionToAsk(topology, home);
+  RegionCopies nodes(topology, region);
   const auto ask = [&](const api::HomeBackupStep& step) { return nodes.AskHome(step); };
   std::vector<NamespaceId> closed;
   std::vector<std::string> risks;
@@ -237,6 +240,8 @@ int GiveUpRestore(const topology::Topology& topology, const topology::Placement&
   if (closed.empty())
     return std::printf("home %s has no closed database\n", home.name.c_str()), kExitOk;
   if (const auto refused = RefusalFor(risks, yes)) return *refused;
+  const auto noted = NoteInAuditLog(region, {std::string(api::kGiveUpNotePrefix) + home.name});
+  if (!noted) return BackupFailed(noted.error());
   api::HomeRestore restore(ask, closed, {});
   if (const auto again = restore.Look(); !again) return BackupFailed(again.error());
   Result<Done> done = restore.Begin(EpochMilliseconds(io::Now().wall), false);

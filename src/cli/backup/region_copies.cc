@@ -65,9 +65,9 @@ Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey p
   if (found.peers.size() > topology_.FindPlacement(partition.placement)->replicas.at(region_) / 2)
     return found;
   for (Peer& peer : peers_) peer.was_silent = false;
-  return Fail(ErrorCode::kIo, "too few replicas of partition " +
-                                  std::to_string(partition.partition.value) +
-                                  " are up with complete data; see `meridian status`");
+  return Fail(ErrorCode::kIo,
+              "too few replicas of partition " + std::to_string(partition.partition.value) +
+                  " are up with complete data and a disk that is not full; see `meridian status`");
 }
 
 Result<BackedUp> RegionCopies::BackUp(crdt::PartitionKey partition, PartitionBackup& backup) {

@@ -58,11 +58,21 @@ bool TrustOnly(CURL* curl, std::string authorities) {
          curl_easy_setopt(curl, CURLOPT_CAINFO_BLOB, &blob) == CURLE_OK;
 }
 
+void SetMethodAndBody(CURL* curl, const HttpCall& call) {
+  if (call.method == "HEAD") {
+    curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
+  } else if (call.method == "PUT" || !call.body.empty()) {
+    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(call.body.size()));
+    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, call.body.data());
+  }
+  curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, call.method.c_str());
+}
+
 void NoteAccessRefusal(CURLcode code, long status, const Bytes& body) {
   if (code == CURLE_PEER_FAILED_VERIFICATION) {
     LastAccessRefusal().Set(
-        "a server's certificate failed verification; it may have expired, or the credentials file "
-        "may be older than the last rotation");
+        "a server's certificate failed verification; it may have expired or name another host, or "
+        "the credentials file may be older than the last rotation");
   }
   if (status != 401 && status != 403) return;
   const auto error = nlohmann::json::parse(body, nullptr, false);
@@ -120,13 +130,7 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, &reply);
   curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, &OnHeader);
   curl_easy_setopt(curl, CURLOPT_HEADERDATA, &reply);
-  if (call.method == "HEAD") {
-    curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
-  } else if (call.method == "PUT" || !call.body.empty()) {
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(call.body.size()));
-    curl_easy_setopt(curl, CURLOPT_POSTFIELDS, call.body.data());
-  }
-  curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, call.method.c_str());
+  SetMethodAndBody(curl, call);
 
   const CURLcode code = curl_easy_perform(curl);
   long status = 0;

@@ -65,8 +65,6 @@ class HomeBackupRun {
   api::HomeBackupResult result_;
 };
 
-// The control row of a database has this value while that is restored.
-inline constexpr ByteView kControlOfARestore = "\xff";
 // Returns nothing if the control row is damaged.
 std::optional<api::HomeDatabaseState> StateOfDatabase(const std::optional<Bytes>& control);
 

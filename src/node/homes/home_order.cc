@@ -177,7 +177,8 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
     if (api::IsHomeBackupStep(step)) {
       decided.decision.result = RunBackupStep(step, topology, own.placement, rows, slot, given);
     } else if (auto objection = ObjectionOfRestore(slot, given.awaited)) {
-      decided.decision.result = *std::move(objection);
+      // It names this region, so that no other replica takes the home over to say the same.
+      decided.decision.result = api::HomeRedirect(ring.self().region, objection->message);
     } else {
       decided.decision.result = options.interpreter(step, now, slot);
     }

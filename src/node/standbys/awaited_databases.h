@@ -15,6 +15,9 @@
 
 namespace meridian::node {
 
+// The control row of a database has this value while that is closed for a restore.
+inline constexpr ByteView kControlOfARestore = "\xff";
+
 class AwaitedDatabases {
  public:
   void Load(const Storage& disk) {

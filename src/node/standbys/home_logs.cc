@@ -8,10 +8,10 @@
 #include "local/collection/cut_budget.h"
 #include "local/messages/view_messages.h"
 #include "local/ordered/proposals.h"
-#include "node/home_backups/backup_run.h"
 #include "node/standbys/copy_rows.h"
 #include "node/standbys/member_report.h"
 #include "types/home/effects.h"
+#include "types/home/home_slot.h"
 
 namespace meridian::node {
 namespace {
