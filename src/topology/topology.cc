@@ -106,6 +106,13 @@ Link Topology::LinkBetween(RegionId one, RegionId other) const {
   return found == links.end() ? Link{one, other} : *found;
 }
 
+bool Topology::HasDiscovery() const {
+  const auto has_sentinel = [](const Node& node) { return node.sentinel.port != 0; };
+  return redis_sharded || std::ranges::any_of(regions, [&](const Region& region) {
+           return std::ranges::any_of(region.nodes, has_sentinel);
+         });
+}
+
 bool Topology::HasCaches() const {
   return std::ranges::any_of(placements, &Placement::IsCache);
 }

@@ -59,9 +59,10 @@ struct Node {
   std::string rack;
   std::uint32_t weight = 100;  // share of partitions, relative to the other nodes of the region
   Address http;
-  Address ring;    // ZeroMQ, for peers and gateways of the region
-  Address client;  // ZeroMQ, for the client library
-  Address redis;   // for clients of Redis; port 0: they are not served
+  Address ring;           // ZeroMQ, for peers and gateways of the region
+  Address client;         // ZeroMQ, for the client library
+  Address redis;          // for clients of Redis; port 0: they are not served
+  Address sentinel = {};  // Sentinel clients ask here, unless the port is 0.
 
   // A weight that no node has tells that `redis` follows: so the bytes of all others, on disks and
   // between processes, are as they were before there was one.
@@ -260,6 +261,8 @@ struct Topology {
   // Messages of Pub/Sub reach other regions from every database, and not only from those of homes.
   bool global_pubsub = false;
   std::vector<Link> links = {};  // They ascend by their regions.
+  // With `redis_cluster`, a node lists and counts only the keys of its own slots.
+  bool redis_sharded = false;
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
@@ -296,9 +299,10 @@ struct Topology {
   // Whether release 0.3 could not read it.
   bool UsesFormat4() const;
   // Whether it has fields that came with release 0.5.
-  bool UsesFormat5() const { return HasLinkSettings() || HasCaches(); }
+  bool UsesFormat5() const { return HasLinkSettings() || HasCaches() || HasDiscovery(); }
   bool HasLinkSettings() const;
   bool HasCaches() const;
+  bool HasDiscovery() const;  // Whether it has a sentinel port, or is sharded.
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -306,22 +310,36 @@ struct Topology {
     constexpr unsigned kOfFormat4 = 1U << 8;
     constexpr unsigned kOfLinks = 1U << 9;
     constexpr unsigned kOfCaches = 1U << 10;
+    constexpr unsigned kOfDiscovery = 1U << 11;
     unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) +
-                    (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U);
+                    (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U) +
+                    (HasDiscovery() ? kOfDiscovery : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfCaches, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfDiscovery, "too many partitions");
     if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
     if ((bits & kOfLinks) != 0) SerializeLinks(archive);
-    if ((bits & kOfCaches) == 0) return;
-    for (Placement& placement : placements) archive(placement.evict_above);
-    codec::Require(HasCaches(), "a mark without fields");
+    if ((bits & kOfCaches) != 0) SerializeCaches(archive);
+    if ((bits & kOfDiscovery) != 0) SerializeDiscovery(archive);
   }
 
  private:
+  template <class Archive>
+  void SerializeCaches(Archive& archive) {
+    for (Placement& placement : placements) archive(placement.evict_above);
+    codec::Require(HasCaches(), "a mark without fields");
+  }
+  template <class Archive>
+  void SerializeDiscovery(Archive& archive) {
+    for (Region& region : regions) {
+      for (Node& node : region.nodes) archive(node.sentinel);
+    }
+    archive(redis_sharded);
+    codec::Require(HasDiscovery(), "a mark without fields");
+  }
   template <class Archive>
   void SerializeLinks(Archive& archive) {
     for (Region& region : regions) archive(region.filled_from);
