@@ -285,7 +285,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
   process.driver().AfterTurn([&] { process.SetEvictedKeys(machine.evicted_keys()); });
-  if (!process.OpenRedis(topology, node.redis, machine.loading().why())) return kCannotStart;
+  if (!process.OpenRedis(topology, node, machine.loading().why())) return kCannotStart;
   if (!process.OpenHttp(topology, node.http, ExtrasOf(own, arguments))) return kCannotStart;
   boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });

@@ -19,28 +19,53 @@ bool ServesDatabase(const topology::Topology& topology, const topology::Namespac
                             : placement.IsServedIn(region);
 }
 
+bool HasDatabasesOf(const topology::Topology& topology, RegionId region, RegionId other) {
+  return std::ranges::all_of(topology.namespaces, [&](const auto& space) {
+    return !ServesDatabase(topology, space, other) || ServesDatabase(topology, space, region);
+  });
+}
+
 redis::Vicinity VicinityOf(const topology::Ring& ring, RegionId region, NodeId node) {
   const RegionId here = ring.self().region;
   if (NodeProcess(region, node) == ring.self()) return redis::Vicinity::kSelf;
   if (region == here) return redis::Vicinity::kRegion;
-  const bool has_less = std::ranges::any_of(ring.topology().namespaces, [&](const auto& space) {
-    return ServesDatabase(ring.topology(), space, here) &&
-           !ServesDatabase(ring.topology(), space, region);
-  });
-  return has_less ? redis::Vicinity::kAbroadWithLess : redis::Vicinity::kAbroad;
+  return HasDatabasesOf(ring.topology(), region, here) ? redis::Vicinity::kAbroad
+                                                       : redis::Vicinity::kAbroadWithLess;
+}
+
+// Clients go on to the region with the next id, unless that lacks one of their databases.
+std::vector<redis::DirectoryRegion> DirectoryOf(const topology::Topology& topology) {
+  std::vector<redis::DirectoryRegion> directory;
+  const std::size_t count = topology.regions.size();
+  for (const topology::Region& region : topology.regions) {
+    redis::DirectoryRegion entry{
+        region.name, {}, {}, region.state != topology::RegionState::kServing};
+    for (const topology::Node& node : region.nodes) {
+      if (node.redis.port != 0 && !topology.IsRemoved(region.id)) entry.nodes.push_back(node.name);
+    }
+    for (std::size_t i = 0; i < count; ++i) entry.order.push_back((directory.size() + i) % count);
+    std::ranges::stable_partition(entry.order, [&](std::size_t place) {
+      return HasDatabasesOf(topology, topology.regions[place].id, region.id);
+    });
+    directory.push_back(std::move(entry));
+  }
+  return directory;
 }
 
 // Each node lists a region from another place on, so that the clients of several nodes spread.
 io::redis::SentinelMap SentinelMapOf(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
   io::redis::SentinelMap map{topology.system};
+  map.regions = DirectoryOf(topology);
+  map.self = topology.NameOf(ring.self());
   for (const topology::Region& region : topology.regions) {
     for (std::size_t i = 0; i < region.nodes.size() && !topology.IsRemoved(region.id); ++i) {
       const std::size_t count = region.nodes.size();
       const topology::Node& node = region.nodes[(ring.self().number + count - 1 + i) % count];
       if (node.redis.port == 0) continue;
       map.nodes.push_back({node.name, region.name, node.redis.host, node.redis.port,
-                           VicinityOf(ring, region.id, node.id)});
+                           VicinityOf(ring, region.id, node.id), node.sentinel.host,
+                           node.sentinel.port});
       map.http[node.name] = {node.http.host, node.http.port};
     }
   }

@@ -111,7 +111,9 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
                         is_home,
                         is_home || ring.topology().global_pubsub,
                         space->keyspace_events,
-                        ring.topology().FindPlacement(space->placement)->evict_above};
+                        ring.topology().FindPlacement(space->placement)->evict_above,
+                        ring.topology().redis_sharded,
+                        ring.topology().Syncs(space->id)};
   }
   return databases;
 }
@@ -176,6 +178,7 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
 Process::~Process() {
   connection_loops_.Stop();
   redis_.reset();
+  sentinel_.reset();
   http_.reset();
   ring_.reset();
   driver_.reset();
@@ -431,11 +434,33 @@ std::optional<io::ServerAccess> Process::AccessOf(const std::string& door) {
                           }};
 }
 
-bool Process::OpenRedis(const topology::Topology& topology, const topology::Address& bind,
+std::optional<io::ServerAccess> Process::RedisAccessOf(const std::string& door) {
+  std::optional<io::ServerAccess> access = AccessOf(door);
+  if (access) access->check = std::bind_front(&Security::CheckRedisLogin, &security_);
+  return access;
+}
+
+// Its commands and replies are small, so it takes little of the memory budget.
+bool Process::OpenSentinel(const topology::Address& own, io::redis::RedisOptions options,
+                           const io::ServeExchange& serve) {
+  options.host = own.host;
+  options.port = own.port;
+  options.is_sentinel = true;
+  options.history = nullptr;
+  options.value_bytes_max = options.backlog_bytes_max = std::size_t{64} << 10;
+  options.bytes_max = options.all_backlogs_bytes_max = std::size_t{4} << 20;
+  sentinel_ = std::make_unique<io::redis::RedisServer>(
+      connection_loops_, std::move(options), serve, [] { return std::vector<redis::Database>(); },
+      RedisAccessOf("sentinel"));
+  const Result<Done> started = sentinel_->Start();
+  return started || Say("sentinel address", started.error());
+}
+
+bool Process::OpenRedis(const topology::Topology& topology, const topology::Node& node,
                         const std::string& why_loading) {
-  if (bind.port == 0) return true;
+  if (node.redis.port == 0) return true;
   io::redis::RedisOptions options;
-  const topology::Address own = ListenAt(topology, bind);
+  const topology::Address own = ListenAt(topology, node.redis);
   options.history = &history_;
   options.host = own.host;
   options.port = own.port;
@@ -452,11 +477,11 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   const auto serve = [this](auto request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
-  std::optional<io::ServerAccess> access = AccessOf("redis");
-  if (access) access->check = std::bind_front(&Security::CheckRedisLogin, &security_);
+  if (node.sentinel.port != 0 && !OpenSentinel(ListenAt(topology, node.sentinel), options, serve))
+    return false;
   redis_ = std::make_unique<io::redis::RedisServer>(
       connection_loops_, std::move(options), serve,
-      [this] { return served_view_.Get()->databases; }, std::move(access));
+      [this] { return served_view_.Get()->databases; }, RedisAccessOf("redis"));
   redis_->UseCluster([this] { return served_view_.Get()->is_redis_cluster; });
   redis_->UseHomeAdvice([this] { return served_view_.Get()->home_advice; });
   why_loading_.Set(why_loading);
@@ -467,9 +492,10 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   redis_->UseLoading([this] { return *why_loading_.Get(); });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());
-  steering_.StartSentinel({loop_, *redis_, steering_.gate(), *security_.signer, log_, serve,
-                           Neighbours().tls, [&why_loading] { return !why_loading.empty(); }},
-                          sentinel_names_);
+  steering_.StartSentinel(
+      {loop_, *redis_, steering_.gate(), *security_.signer, log_, serve, Neighbours().tls,
+       [&why_loading] { return !why_loading.empty(); }, sentinel_.get()},
+      sentinel_names_);
   return true;
 }
 
@@ -517,9 +543,11 @@ void Process::Stop() {
     driver_->CheckDrainedSoon();
   };
   open_servers_ = redis_ ? 2 : 1;
+  if (sentinel_) ++open_servers_;
   steering_.Stop();
   http_->Stop(stopped);
   if (redis_) redis_->Stop(stopped);
+  if (sentinel_) sentinel_->Stop(stopped);
   driver_->Drain(
       io::Now().monotonic + kDrainFor,
       [this](bool clean) {

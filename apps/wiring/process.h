@@ -88,7 +88,7 @@ class Process {
 
   // For clients of Redis. After OpenRing, and before OpenHttp, which shows its figures. The machine
   // keeps `why_loading` up to date, and it outlives this object.
-  bool OpenRedis(const topology::Topology& topology, const topology::Address& bind,
+  bool OpenRedis(const topology::Topology& topology, const topology::Node& node,
                  const std::string& why_loading);
 
   // INFO shows this.
@@ -132,6 +132,9 @@ class Process {
     std::vector<api::Witness> witnesses;
   };
 
+  bool OpenSentinel(const topology::Address& own, io::redis::RedisOptions options,
+                    const io::ServeExchange& serve);
+  std::optional<io::ServerAccess> RedisAccessOf(const std::string& door);
   void PublishView(const topology::Ring& ring);
   void OnSignal(int signal);
   void Stop();
@@ -188,7 +191,8 @@ class Process {
   std::uint64_t view_ = 0;                           // whose peers ring_ has
   std::shared_ptr<io::OutsideWatch> outside_watch_;  // A gateway has none.
   std::unique_ptr<io::HttpServer> http_;
-  std::unique_ptr<io::redis::RedisServer> redis_;  // null: the topology names no port for it
+  std::unique_ptr<io::redis::RedisServer> redis_;     // null: the topology names no port for it
+  std::unique_ptr<io::redis::RedisServer> sentinel_;  // likewise
 };
 
 }  // namespace meridian::apps

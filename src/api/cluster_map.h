@@ -8,7 +8,9 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +46,14 @@ struct ClusterMap {
   std::vector<ClusterNode> nodes;
   std::vector<SlotRange> ranges;  // ascending, without gaps
 
+  // Returns the first slot from that one on whose master is that node, if there is any.
+  std::optional<std::uint16_t> NextSlotOf(const std::string& node, std::uint16_t slot) const {
+    for (auto range = std::ranges::lower_bound(ranges, slot, {}, &SlotRange::last);
+         range != ranges.end(); ++range) {
+      if (nodes.at(range->nodes.at(0)).name == node) return std::max(slot, range->first);
+    }
+    return std::nullopt;
+  }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(epoch, nodes, ranges);

@@ -46,8 +46,8 @@ std::vector<Issued> ProcessesOf(const topology::Topology& topology) {
   for (const topology::Region& region : topology.regions) {
     if (region.state == topology::RegionState::kRemoved) continue;
     for (const topology::Node& node : region.nodes) {
-      all.push_back(
-          {region.name, node.name, HostsOf({&node.http, &node.ring, &node.client, &node.redis})});
+      all.push_back({region.name, node.name,
+                     HostsOf({&node.http, &node.ring, &node.client, &node.redis, &node.sentinel})});
     }
     for (const topology::Gateway& gateway : region.gateways) {
       all.push_back(

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "api/cluster_map.h"
 #include "api/exchange.h"
 #include "base/random.h"
 #include "redis/client.h"
@@ -34,7 +35,9 @@ struct Call {
   Moment now;  // of the last event
   Reply reply;
   std::shared_ptr<Queued> queued;  // of EXEC and WATCH
-  bool takes_failures = false;     // `then` is called whatever the node has answered
+  std::shared_ptr<const api::ClusterMap>
+      shards;                   // If this is set, it covers only its node's slots.
+  bool takes_failures = false;  // `then` is called whatever the node has answered
 
   // In the order of what was asked. kOk, kNotFound, kSiblings or kPreconditionFailed: the others
   // end the command.

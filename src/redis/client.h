@@ -36,6 +36,8 @@ struct Database {
   bool publishes_everywhere = false;  // Its messages reach other regions.
   std::string keyspace_events{};
   std::uint64_t evict_above = 0;  // This is the size of its placement, if that is a cache.
+  bool is_sharded = false;        // A node lists and counts only the keys of its own slots.
+  bool syncs = true;              // Its writes are on disk when they are acknowledged.
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.
@@ -119,16 +121,19 @@ struct Surroundings {
   std::function<std::uint64_t()> evicted_keys;  // This node has evicted so many.
   // Called before each command that may write. If it returns a reason, the connection ends with it.
   std::function<std::string_view(const Client&)> why_read_only;
-  // These two must not be empty. `refer` returns whom a Sentinel client is told, or null.
+  // This one must not be empty.
   std::function<std::shared_ptr<const SentinelView>()> sentinel = [] {
     return std::make_shared<const SentinelView>();
   };
-  std::function<const SentinelNode*(const SentinelView&, const Client&)> refer =
-      [](const SentinelView& view, const Client&) { return view.master ? &*view.master : nullptr; };
+  // Returns whether a Sentinel client that has asked for that name is told of its master.
+  std::function<bool(const SentinelView&, const std::string& name, const SentinelNode&,
+                     const Client&)>
+      refer;
   // So many bytes of writes are on their way, of all connections with these surroundings.
   std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();
   std::string node;  // its name
   std::uint16_t port = 0;
+  bool is_sentinel = false;  // This is the sentinel port, which serves no keys.
   std::size_t clients_max = 0;
   Instant started;
 

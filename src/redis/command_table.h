@@ -65,6 +65,9 @@ enum Flag : Flags {
 
   kHasSecrets = 1U << 26,   // MONITOR and SLOWLOG show none of its arguments.
   kUnmonitored = 1U << 27,  // MONITOR does not show it at all.
+
+  kCoversOwnSlots = 1U << 28,  // In a sharded cluster it leaves out the keys of other masters.
+  kAtSentinel = 1U << 29,      // The sentinel port serves it too.
 };
 
 // What a command does to its connection's transaction.

@@ -206,6 +206,12 @@ std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const
   }
   if (std::string why = ObjectionToWords(call.command, call.words); !why.empty()) return why;
   if (IsStranger() && !call.command->Has(kBeforeAuth)) return "NOAUTH Authentication required.";
+  // Libraries tell a sentinel from a server by the beginning of this error.
+  if (around_.is_sentinel && !call.command->Has(kAtSentinel)) {
+    return "ERR unknown command '" + call.words[0] +
+           "', because this is a sentinel port; SENTINEL GET-MASTER-ADDR-BY-NAME gives the Redis "
+           "port";
+  }
   if (client_.resp == Resp::k2 && !call.command->Has(kWhileSubscribed) && IsListening()) {
     return "ERR Can't execute '" + std::string(call.command->name) +
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "

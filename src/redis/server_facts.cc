@@ -5,6 +5,7 @@
 
 #include "base/hash.h"
 #include "redis/activity.h"
+#include "redis/commands/sentinel_commands.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -154,6 +155,11 @@ constexpr InfoSection kInfoSections[] = {
     {"Cluster", ClusterSection},
 };
 
+constexpr InfoSection kInfoSectionsOfSentinel[] = {
+    {"Server", ServerSection}, {"Clients", ClientsSection},   {"Stats", StatsSection},
+    {"CPU", CpuSection},       {"Sentinel", SentinelSection},
+};
+
 bool WantsSection(const std::vector<Bytes>& words, ByteView section, bool is_default) {
   if (words.size() == 1) return is_default;
   return std::any_of(words.begin() + 1, words.end(), [&](const Bytes& word) {
@@ -180,6 +186,7 @@ std::string NodeIdOf(const std::string& node) {
 }
 
 ByteView ModeOf(const Surroundings& around) {
+  if (around.is_sentinel) return "sentinel";
   return around.is_cluster && around.is_cluster() ? "cluster" : "standalone";
 }
 
@@ -189,10 +196,13 @@ bool InfoCountsKeys(const std::vector<Bytes>& words) {
 
 std::string InfoPage(const Call& call, const InfoLines& keyspace) {
   std::string page;
-  for (const auto& [name, lines, is_default] : kInfoSections) {
+  std::span<const InfoSection> sections = kInfoSections;
+  if (call.around->is_sentinel) sections = kInfoSectionsOfSentinel;
+  for (const auto& [name, lines, is_default] : sections) {
     if (WantsSection(call.words, name, is_default)) AppendSection(name, lines(call), page);
   }
-  if (InfoCountsKeys(call.words)) AppendSection("Keyspace", keyspace, page);
+  if (InfoCountsKeys(call.words) && !call.around->is_sentinel)
+    AppendSection("Keyspace", keyspace, page);
   return page;
 }
 

@@ -159,7 +159,11 @@ Topology WithoutFormat3(Topology topology) {
   topology.retired.clear();
   topology.global_pubsub = false;
   topology.links.clear();
-  for (Region& region : topology.regions) region.filled_from = {};
+  topology.redis_sharded = false;
+  for (Region& region : topology.regions) {
+    region.filled_from = {};
+    for (Node& node : region.nodes) node.sentinel = {};
+  }
   for (Placement& placement : topology.placements) {
     placement.restricted = false;
     placement.home = {};

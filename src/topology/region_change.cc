@@ -20,6 +20,7 @@ using Taken = std::set<std::pair<std::string, std::uint16_t>>;
 std::vector<Address*> AddressesOf(Node& node) {
   std::vector<Address*> all = {&node.http, &node.ring, &node.client};
   if (node.redis.port != 0) all.push_back(&node.redis);
+  if (node.sentinel.port != 0) all.push_back(&node.sentinel);
   return all;
 }
 

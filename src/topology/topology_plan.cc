@@ -55,7 +55,7 @@ void CompareNodes(const Region& before, const Region& after, TopologyPlan& plan)
       plan.changes.push_back("node " + is.name + " is in rack " + is.rack + ", was in " + was.rack);
     }
     if (!Same(was.http, is.http) || !Same(was.ring, is.ring) || !Same(was.client, is.client) ||
-        !Same(was.redis, is.redis)) {
+        !Same(was.redis, is.redis) || !Same(was.sentinel, is.sentinel)) {
       plan.changes.push_back("node " + is.name + " has other addresses");
     }
   });
@@ -459,6 +459,10 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
     plan.changes.push_back(std::string("Redis clients are ") +
                            (next.redis_cluster ? "told" : "no longer told") +
                            " the slot map (\"redis_cluster\")");
+  }
+  if (present.redis_sharded != next.redis_sharded) {
+    plan.changes.push_back(std::string("SCAN, KEYS and DBSIZE cover ") +
+                           (next.redis_sharded ? "only the slots of a node" : "the whole region"));
   }
   if (present.global_pubsub != next.global_pubsub) {
     plan.changes.push_back(std::string("Pub/Sub becomes ") +

@@ -85,7 +85,9 @@ class Reader {
     }
     ReadLimits(top);
     ReadCors(top);
-    topology_.redis_cluster = top.Choice("redis_cluster", {"false", "true"}, 0) == 1;
+    const auto cluster = top.Choice("redis_cluster", {"false", "true", "sharded"}, 0);
+    topology_.redis_cluster = cluster != 0;
+    topology_.redis_sharded = cluster == 2;
     topology_.global_pubsub = top.Choice("pubsub", {"regional", "global"}, 0) == 1;
     ReadDecidingRegion(top);
     top.Finish();
@@ -187,6 +189,11 @@ class Reader {
     node.ring = ReadAddress(map, hosts, "ring");
     node.client = ReadAddress(map, hosts, "client");
     if (map.Find("redis") != nullptr) node.redis = ReadAddress(map, hosts, "redis");
+    if (map.Find("sentinel") != nullptr) {
+      node.sentinel = ReadAddress(map, hosts, "sentinel");
+      if (map.Find("redis") == nullptr)
+        map.Complain(map.LineOf("sentinel"), R"(a node with "sentinel" needs a "redis" port too)");
+    }
     map.Finish();
     return node;
   }

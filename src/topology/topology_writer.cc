@@ -29,7 +29,8 @@ class Ports {
   explicit Ports(const Topology& topology) {
     for (const Region& region : topology.regions) {
       for (const Node& node : region.nodes) {
-        taken_.insert({node.http.port, node.ring.port, node.client.port, node.redis.port});
+        taken_.insert({node.http.port, node.ring.port, node.client.port, node.redis.port,
+                       node.sentinel.port});
       }
       for (const Gateway& gateway : region.gateways) {
         taken_.insert({gateway.http.port, gateway.ring.port, gateway.wan.port});
@@ -67,6 +68,11 @@ const char* StateText(RegionState state) {
   return "";
 }
 
+const char* ClusterText(const Topology& topology) {
+  if (topology.redis_sharded) return "redis_cluster: sharded\n";
+  return topology.redis_cluster ? "redis_cluster: true\n" : "";
+}
+
 enum class FileUse : std::uint8_t { kOrder, kOperator };
 
 std::string ConditionText(const Region& region, FileUse use) {
@@ -92,6 +98,7 @@ std::string RegionText(const Topology& topology, const Region& region, FileUse u
     text += ", ring: " + ports.Of(node.ring, node.http) +
             ", client: " + ports.Of(node.client, node.http);
     if (node.redis.port != 0) text += ", redis: " + ports.Of(node.redis, node.http);
+    if (node.sentinel.port != 0) text += ", sentinel: " + ports.Of(node.sentinel, node.http);
     text += "}\n";
   }
   if (!region.gateways.empty()) text += "    gateways:\n";
@@ -178,7 +185,7 @@ std::string FileText(const Topology& topology, FileUse use) {
   for (const Namespace& space : topology.namespaces) text += NamespaceText(topology, space);
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
          ", value_bytes: " + Text(topology.limits.value_bytes) + BudgetText(topology.limits) +
-         "}\n" + CorsText(topology.cors) + (topology.redis_cluster ? "redis_cluster: true\n" : "") +
+         "}\n" + CorsText(topology.cors) + ClusterText(topology) +
          (topology.global_pubsub ? "pubsub: global\n" : "");
 }
 

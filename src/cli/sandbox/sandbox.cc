@@ -102,6 +102,7 @@ ProcessSpec Sandbox::NodeSpec(const topology::Region& region, const topology::No
   ProcessSpec spec{node.name, region.name, Role::kNode, node.http, {}, {}};
   spec.ports = {{"http", node.http.port}, {"ring", node.ring.port}, {"client", node.client.port}};
   if (node.redis.port != 0) spec.ports.push_back({"redis", node.redis.port});
+  if (node.sentinel.port != 0) spec.ports.push_back({"sentinel", node.sentinel.port});
   spec.arguments = {
       binaries_ + "/meridiand", "--topology", settings_.topology, "--name", node.name, "--data",
       home_.DataOf(node.name)};

@@ -36,13 +36,19 @@ void DisconnectEverywhere(const RedisLoop& own, const WeakRedisLoops& loops,
 
 void AddSteering(RedisShared& shared, Surroundings& around) {
   SentinelDesk& desk = shared.sentinel;
-  around.sentinel = [&desk] {
+  const bool is_sentinel = around.is_sentinel = shared.options.is_sentinel;
+  around.sentinel = [&desk, is_sentinel] {
     desk.is_used = true;
+    if (is_sentinel) desk.is_port_used = true;
     return desk.view.Get();
   };
-  around.refer = [&desk](const meridian::redis::SentinelView& view, const Client& client) {
-    return desk.WithReferrals(
-        [&](auto& referrals) { return referrals.Refer(Now().monotonic, view, HostOf(client)); });
+  around.refer = [&desk, is_sentinel](
+                     const meridian::redis::SentinelView& view, const std::string& name,
+                     const meridian::redis::SentinelNode& master, const Client& client) {
+    if (is_sentinel && !view.masters.contains(name)) desk.NoteName(name);
+    return desk.WithReferrals([&](auto& referrals) {
+      return referrals.Refer(Now().monotonic, view, master, HostOf(client));
+    });
   };
   DrainGate* const gate = shared.options.gate;
   if (gate == nullptr) return;
@@ -147,17 +153,24 @@ Result<Done> RedisServer::Start() {
   return Done{};
 }
 
-void RedisServer::ForEachSession(void (RedisSession::*act)()) {
+void RedisServer::ForEachSession(const std::function<void(RedisSession&)>& act) {
   for (const auto& loop : server_.loops()) {
     asio::dispatch(loop->context, [loop, act] {
       const auto& all = loop->sessions.all();
-      for (const auto& session : std::vector(all.begin(), all.end())) ((*session).*act)();
+      for (const auto& session : std::vector(all.begin(), all.end())) act(*session);
     });
   }
 }
 
 void RedisServer::MoveFollowers() {
   ForEachSession(&RedisSession::FollowSentinel);
+}
+
+void RedisServer::SendFollowersAway(Instant since) {
+  ForEachSession([since](RedisSession& session) {
+    session.FollowSentinel();
+    if (session.is_follower() && session.since() >= since) session.SendAway();
+  });
 }
 
 void RedisServer::SendAllAway() {
@@ -168,6 +181,10 @@ void RedisServer::TellOfSwitch(const std::string& message) {
   static constexpr ByteView kChannel = meridian::redis::kSwitchMasterChannel;
   for (const auto& loop : server_.loops()) {
     asio::dispatch(loop->context, [loop, message] {
+      if (loop->around.is_sentinel) {
+        loop->subscriptions.Tell(meridian::redis::Topic::kChannel, kChannel, message);
+        return;
+      }
       for (const auto& session : loop->sessions.all()) {
         if (!session->HearsSwitches()) continue;
         session->Hear({.name = kChannel, .channel = kChannel, .payload = message});

@@ -54,7 +54,9 @@ class RedisServer {
   SentinelDesk& sentinel() { return shared_->sentinel; }
   // Call this when the desk has a new view.
   void MoveFollowers();
-  // Publishes it on +switch-master, to the subscribers of this node only.
+  // Ends the connections that have come by way of Sentinel since then.
+  void SendFollowersAway(Instant since);
+  // Publishes it on +switch-master, to the subscribers of this port only.
   void TellOfSwitch(const std::string& message);
   // Ends every connection but those to the sentinel. New ones are accepted.
   void SendAllAway();
@@ -70,7 +72,7 @@ class RedisServer {
       : RedisServer(loops, std::move(options), std::move(serve), databases, std::move(security)) {}
 
   // Calls it on each session, on that session's loop.
-  void ForEachSession(void (RedisSession::*act)());
+  void ForEachSession(const std::function<void(RedisSession&)>& act);
 
   boost::asio::io_context& home_;
   const ServeExchange serve_;

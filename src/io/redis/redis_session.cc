@@ -275,6 +275,10 @@ bool RedisSession::HearsSwitches() const {
 void RedisSession::FollowSentinel() {
   if (is_closed_) return;
   SentinelDesk& desk = shared_->sentinel;
+  if (shared_->options.is_sentinel) {
+    if (conversation_.IsFed()) desk.is_port_used = true;
+    return;
+  }
   SetCounted(hears_switches_, HearsSwitches(), desk.subscribers);
   if (hears_switches_ || client().has_asked_role) desk.is_used = true;
   if (!desk.is_used) return;

@@ -72,6 +72,9 @@ struct RedisOptions {
   History* history = nullptr;    // It outlives the server.
   DrainGate* gate = nullptr;     // So does this.
   bool is_tls_optional = false;  // A client without TLS must still log in.
+  bool is_sentinel = false;
+  // A node's Redis port and its sentinel port share this.
+  std::shared_ptr<SentinelDesk> desk = std::make_shared<SentinelDesk>();
 };
 
 class RedisSession;
@@ -99,7 +102,7 @@ struct RedisShared {
   SharedByteBudget backlogs;
   SharedPlaces places;
   SharedScripts scripts;
-  SentinelDesk sentinel;
+  SentinelDesk& sentinel = *options.desk;
   NodeActivity activity;
   std::deque<ClientList> client_lists;  // There is one for each loop.
 
@@ -163,6 +166,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void OnMissedMessages();
   // Sends the client away if it came by way of Sentinel, and that now names another node.
   void FollowSentinel();
+  bool is_follower() const { return is_follower_; }
   // Drains, and closes a second later at the latest. A connection to the sentinel itself stays.
   void SendAway();
   // A pattern does not count, for it is probably meant for an application's own channels.

@@ -4,6 +4,8 @@
 
 #include <atomic>
 #include <mutex>
+#include <set>
+#include <string>
 
 #include "io/loop/published.h"
 #include "redis/sentinel/sentinel_referrals.h"
@@ -21,14 +23,29 @@ class SentinelDesk {
     return use(referrals_);
   }
 
+  // Clients listen for the name that they have asked for, whatever that is.
+  void NoteName(const std::string& name) {
+    const std::scoped_lock lock(mutex_);
+    if (names_.size() < kNamesMax && name.size() <= kNameBytesMax) names_.insert(name);
+  }
+  std::set<std::string> NotedNames() {
+    const std::scoped_lock lock(mutex_);
+    return names_;
+  }
+
   Published<meridian::redis::SentinelView> view;
   std::atomic<bool> is_used = false;
+  std::atomic<bool> is_port_used = false;    // The sentinel port of any node has had a client.
   std::atomic<std::size_t> followers = 0;    // So many connections came by way of Sentinel.
   std::atomic<std::size_t> subscribers = 0;  // So many listen to +switch-master.
 
  private:
+  static constexpr std::size_t kNamesMax = 256;
+  static constexpr std::size_t kNameBytesMax = 256;
+
   std::mutex mutex_;
   Referrals referrals_;
+  std::set<std::string> names_;
 };
 
 }  // namespace meridian::io::redis

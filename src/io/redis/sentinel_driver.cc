@@ -13,6 +13,9 @@
 namespace meridian::io::redis {
 namespace {
 
+using meridian::redis::MasterDirectory;
+using meridian::redis::NodeStanding;
+using meridian::redis::SentinelNode;
 using meridian::redis::SentinelReport;
 using meridian::redis::SentinelView;
 
@@ -24,6 +27,8 @@ constexpr std::size_t kPeerReportBytesMax = 4096;
 constexpr std::size_t kHostsInAProbe = 200;
 constexpr std::string_view kSentIs = "sent=";
 constexpr std::string_view kProofIs = "&proof=";
+// Among the hosts, this says that a sentinel port is in use. All nodes then watch each other.
+constexpr std::string_view kPortIsUsed = "sentinel";
 
 // The secret signs other things too, and none of those begins like this.
 std::string SignedTextOf(std::string_view hosts) {
@@ -34,13 +39,28 @@ bool IsTrueIn(const nlohmann::json& page, const char* name) {
   return page.is_object() && page.contains(name) && page[name] == true;
 }
 
-std::optional<SentinelReport> SentinelReportIn(const Result<HttpResponse>& reply) {
-  if (!reply || reply->result_int() != 200) return std::nullopt;
-  const auto page = nlohmann::json::parse(reply->body(), nullptr, false);
+std::optional<SentinelReport> SentinelReportIn(const nlohmann::json& page) {
   if (!page.is_object() || !page.contains("unable")) return std::nullopt;
   return SentinelReport{{IsTrueIn(page, "unable"), IsTrueIn(page, "uninvited"),
                          IsTrueIn(page, "lacks_home"), IsTrueIn(page, "isolated")},
                         IsTrueIn(page, "followers")};
+}
+
+std::optional<NodeStanding> NodeStandingIn(const nlohmann::json& page) {
+  const std::optional<SentinelReport> report = SentinelReportIn(page);
+  if (!report) return std::nullopt;
+  NodeStanding standing{report->handicap, !IsTrueIn(page, "settling")};
+  standing.handicap.lacks_home = IsTrueIn(page, "home_is_silent");
+  const auto returned = page.find("returned_ms");
+  if (returned != page.end() && returned->is_number_unsigned())
+    returned->get_to(standing.returned_ms);
+  return standing;
+}
+
+std::string SwitchMessage(const std::string& name, const SentinelNode& from,
+                          const SentinelNode& to) {
+  return name + ' ' + from.host + ' ' + std::to_string(from.port) + ' ' + to.host + ' ' +
+         std::to_string(to.port);
 }
 
 std::string AdviceIn(const SentinelView& view) {
@@ -60,6 +80,8 @@ SentinelDriver::SentinelDriver(Host host, std::vector<std::string> master_names)
 void SentinelDriver::Follow(SentinelMap map) {
   map_ = std::move(map);
   watch_.SetSystem(map_.nodes, map_.homes, host_.gate.is_drained());
+  directory_.SetSystem(map_.regions, map_.self);
+  for (const SentinelNode& node : map_.nodes) known_nodes_[node.name] = node;
   Refresh();
 }
 
@@ -107,6 +129,7 @@ void SentinelDriver::Act(Handicap own) {
   const Instant now = Now().monotonic;
   own.is_unable = own.is_unable || host_.is_loading() || host_.gate.is_shut();
   watch_.OnOwn(own);
+  if (desk_.is_port_used) desk_.is_used = true;
   if (desk_.is_used) watch_.NoteUse();
   for (const std::string& space : watch_.TakeHomeProbes(now)) {
     Ask(api::HomeStepOf(space, {}, false), [this, space](const api::ClientAnswer& answer) {
@@ -114,25 +137,34 @@ void SentinelDriver::Act(Handicap own) {
     });
   }
   Decide();
-  const SentinelView& view = watch_.view();
-  const bool has_hosts = desk_.WithReferrals([&](SentinelDesk::Referrals& referrals) {
-    referrals.Forget(now, view);
-    return referrals.HasHostsToPassOn();
-  });
-  const std::string urgent = has_hosts ? view.master->name : "";
-  for (const std::string& node : watch_.TakePeerProbes(now, desk_.subscribers != 0, urgent)) {
-    AskPeer(node);
-  }
+  AskPeers(now);
   Schedule(watch_.IsDormant() ? kBetweenDormantTurns : kBetweenSentinelTurns);
 }
 
-void SentinelDriver::AskPeer(const std::string& node) {
-  std::string hosts;
-  if (watch_.view().master && watch_.view().master->name == node) {
-    const auto take = [](auto& referrals) { return referrals.TakeHostsToPassOn(kHostsInAProbe); };
-    for (const std::string& host : desk_.WithReferrals(take)) {
-      hosts += (hosts.empty() ? "" : ",") + host;
+void SentinelDriver::AskPeers(Instant now) {
+  const SentinelView& view = watch_.view();
+  std::set<std::string> watched;
+  if (desk_.is_port_used) watched = directory_.NodesToWatch();
+  std::string urgent;
+  desk_.WithReferrals([&](SentinelDesk::Referrals& referrals) {
+    referrals.Forget(now, view);
+    for (const SentinelNode& node : view.nodes) {
+      if (!referrals.HasHostsFor(node.name)) continue;
+      watched.insert(node.name);
+      if (view.master == node) urgent = node.name;
     }
+  });
+  for (const std::string& node :
+       watch_.TakePeerProbes(now, desk_.subscribers != 0, urgent, watched)) {
+    AskPeer(node);
+  }
+}
+
+void SentinelDriver::AskPeer(const std::string& node) {
+  std::string hosts(desk_.is_port_used ? kPortIsUsed : "");
+  const auto take = [&](auto& referrals) { return referrals.TakeHostsFor(node, kHostsInAProbe); };
+  for (const std::string& host : desk_.WithReferrals(take)) {
+    hosts += (hosts.empty() ? "" : ",") + host;
   }
   std::string target = "/ready/redis";
   if (!hosts.empty()) {
@@ -146,14 +178,22 @@ void SentinelDriver::AskPeer(const std::string& node) {
   Fetch(host_.loop.get_executor(), std::move(order),
         [weak = weak_from_this(), node](const Result<HttpResponse>& reply) {
           const auto self = weak.lock();
-          if (self) self->watch_.OnReport(Now().monotonic, node, SentinelReportIn(reply));
+          if (!self) return;
+          const bool is_ok = reply && reply->result_int() == 200;
+          const auto page = nlohmann::json::parse(is_ok ? reply->body() : "", nullptr, false);
+          self->watch_.OnReport(Now().monotonic, node, SentinelReportIn(page));
+          // Otherwise no further report may come, and this one would grow stale.
+          if (self->desk_.is_port_used) self->directory_.OnReport(node, NodeStandingIn(page));
         });
 }
 
 // Clients must get the new answer when the message or the end of their connection makes them ask.
 void SentinelDriver::Decide() {
-  const auto switches = watch_.Decide(Now().monotonic);
-  const SentinelView& view = watch_.view();
+  const Moment now = Now();
+  const auto switches = watch_.Decide(now.monotonic);
+  const MasterDirectory::Changes changes =
+      directory_.Decide(now, watch_.OwnHandicap(now.monotonic));
+  const SentinelView view = ViewOfBothPorts();
   const std::shared_ptr<const SentinelView> before = desk_.view.Get();
   if (view != *before) {
     desk_.view.Set(view);
@@ -164,9 +204,40 @@ void SentinelDriver::Decide() {
   }
   for (const auto& [from, to] : switches) {
     for (const std::string& name : view.master_names) {
-      host_.server.TellOfSwitch(name + ' ' + from.host + ' ' + std::to_string(from.port) + ' ' +
-                                to.host + ' ' + std::to_string(to.port));
+      host_.server.TellOfSwitch(SwitchMessage(name, from, to));
     }
+  }
+  Announce(changes, view);
+}
+
+SentinelView SentinelDriver::ViewOfBothPorts() const {
+  SentinelView view = watch_.view();
+  if (host_.sentinel_server == nullptr || map_.regions.empty()) return view;
+  view.first_region = map_.regions.front().name;
+  for (const auto& [name, node] : directory_.Masters())
+    view.masters[name] = node.empty() ? std::nullopt : std::optional(known_nodes_.at(node));
+  return view;
+}
+
+void SentinelDriver::Announce(const MasterDirectory::Changes& changes, const SentinelView& view) {
+  if (desk_.is_port_used && changes.sends_away_since != kNever)
+    host_.server.SendFollowersAway(changes.sends_away_since);
+  if (host_.sentinel_server == nullptr) return;
+  for (const MasterDirectory::Switch& one : changes.switches) {
+    std::set<std::string> names;
+    if (one.name == view.first_region) {
+      names = desk_.NotedNames();
+      names.insert(view.master_names.begin(), view.master_names.end());
+      std::erase_if(names, [&](const std::string& name) { return view.masters.contains(name); });
+    }
+    names.insert(one.name);
+    for (const std::string& name : names) {
+      host_.sentinel_server->TellOfSwitch(
+          SwitchMessage(name, known_nodes_.at(one.from), known_nodes_.at(one.to)));
+    }
+    if (desk_.is_port_used)
+      host_.log.Write(Severity::kInfo,
+                      ("the Sentinel master " + one.name).append(" is now ").append(one.to));
   }
 }
 
@@ -188,14 +259,19 @@ HttpResponse SentinelDriver::AnswerPeer(std::string_view query) {
         referrals.OnReferred(now, std::string(host.begin(), host.end()));
       }
     });
+    if (hosts.starts_with(kPortIsUsed)) desk_.is_port_used = true;
   }
   desk_.is_used = true;
   const Handicap own = watch_.HandicapForOthers(now);
+  const NodeStanding& standing = directory_.standing();
   const nlohmann::ordered_json page{{"unable", own.is_unable || is_stopped_},
                                     {"uninvited", own.is_uninvited},
                                     {"isolated", own.is_isolated},
                                     {"lacks_home", own.lacks_home},
-                                    {"followers", desk_.followers != 0}};
+                                    {"followers", desk_.followers != 0},
+                                    {"home_is_silent", standing.handicap.lacks_home},
+                                    {"settling", !standing.is_settled},
+                                    {"returned_ms", standing.returned_ms}};
   return PageResponse("application/json", page.dump() + '\n');
 }
 

@@ -48,7 +48,7 @@ const char* UnmetFormatNeed(Format format, const topology::Topology& present,
     return "homes, global Pub/Sub and placements without replicas need format 4";
   if (!Supports(format, Capability::kLinkSettings) && wanted.UsesFormat5() &&
       !present.UsesFormat5())
-    return "`evict_above`, `links` and `filled_from` need format 5";
+    return "`evict_above`, `links`, `filled_from`, `sentinel` and `sharded` need format 5";
   return nullptr;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/cluster_slot.h"
 #include "local/hints/stand_ins.h"
+#include "node/status/cluster_map.h"
 
 namespace meridian::node {
 namespace {
@@ -42,8 +43,16 @@ void KeyCounter::Start(Moment now, RequestTag tag, const api::CountKeys& command
     count.sums[space->id];
     placements.insert(space->placement);
   }
+  const topology::Topology& topology = ring_.topology();
+  const std::string self = topology.NameOf(ring_.self());
   for (const PlacementId placement : placements) {
-    for (std::uint32_t i = 0; i < ring_.topology().partitions(); ++i) {
+    // The client of a sharded cluster adds up the exact counts of all masters.
+    std::optional<api::ClusterMap> shards;
+    if (topology.redis_sharded && !command.is_approximate)
+      shards = ClusterMapOf(ring_, liveness_, placement);
+    for (std::uint32_t i = 0; i < topology.partitions(); ++i) {
+      const auto slot = static_cast<std::uint16_t>(i << (kSlotBits - topology.partition_bits));
+      if (shards && shards->NextSlotOf(self, slot) != slot) continue;
       count.open[{placement, {static_cast<std::uint16_t>(i)}}];
     }
   }

@@ -1,12 +1,14 @@
 // SENTINEL and ROLE: how clients that were set up for Redis Sentinel find a node.
 //
-// Every node is a sentinel and a master, and none is a replica. Any master name is taken.
+// Every node is a sentinel and a master, and none is a replica. Any master name is taken. At the
+// sentinel port the name chooses the node, and at the Redis port the node that is asked does.
+
+#include "redis/commands/sentinel_commands.h"
 
 #include <algorithm>
 
 #include "redis/command_table.h"
 #include "redis/sentinel/sentinel_view.h"
-#include "redis/server_facts.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -28,23 +30,48 @@ InfoLines FieldsOfInstance(const std::string& name, const SentinelNode& node, co
           {"flags", flags}};
 }
 
-std::vector<SentinelNode> OtherSentinels(const SentinelView& view) {
-  std::vector<SentinelNode> others = view.nodes;
-  std::erase_if(others, [](const SentinelNode& node) { return node.vicinity == Vicinity::kSelf; });
+std::vector<SentinelNode> OtherSentinels(const Call& call, const SentinelView& view) {
+  std::vector<SentinelNode> others;
+  for (SentinelNode node : view.nodes) {
+    if (call.around->is_sentinel) {
+      node.host = node.sentinel_host;
+      node.port = node.sentinel_port;
+    }
+    if (node.vicinity != Vicinity::kSelf && node.port != 0) others.push_back(std::move(node));
+  }
   return others;
+}
+
+std::vector<std::string> MasterNames(const Call& call, const SentinelView& view) {
+  std::vector<std::string> names = view.master_names;
+  if (!call.around->is_sentinel) return names;
+  std::erase_if(names, [&](const std::string& name) { return view.masters.contains(name); });
+  for (const auto& [name, master] : view.masters) names.push_back(name);
+  return names;
+}
+
+const SentinelNode* MasterOf(const Call& call, const SentinelView& view, const std::string& name) {
+  return call.around->is_sentinel ? view.MasterNamed(name) : view.OwnChoice();
+}
+
+const SentinelNode* ReferTo(const Call& call, const SentinelView& view, const std::string& name) {
+  const SentinelNode* const master = MasterOf(call, view, name);
+  if (master == nullptr || !call.around->refer) return master;
+  return call.around->refer(view, name, *master, *call.client) ? master : nullptr;
 }
 
 // Without a master the node shows itself as one that is down, and clients ask the next sentinel.
 void TellMasterNamed(Call& call, const SentinelView& view, const std::string& name) {
-  const SentinelNode* const master = call.around->refer(view, *call.client);
+  const SentinelNode* const master = ReferTo(call, view, name);
   const SentinelNode down{call.around->node, "", "?", call.around->port};
   InfoLines fields = master != nullptr ? FieldsOfInstance(name, *master, "master")
                                        : FieldsOfInstance(name, down, "s_down,o_down,master");
-  fields.insert(fields.end(), {{"role-reported", "master"},
-                               {"config-epoch", "0"},
-                               {"num-slaves", "0"},
-                               {"num-other-sentinels", std::to_string(OtherSentinels(view).size())},
-                               {"quorum", "1"}});
+  fields.insert(fields.end(),
+                {{"role-reported", "master"},
+                 {"config-epoch", "0"},
+                 {"num-slaves", "0"},
+                 {"num-other-sentinels", std::to_string(OtherSentinels(call, view).size())},
+                 {"quorum", "1"}});
   TellFields(call.reply, fields);
 }
 
@@ -53,12 +80,13 @@ void TellMaster(Call& call, const SentinelView& view) {
 }
 
 void TellMasters(Call& call, const SentinelView& view) {
-  call.reply.Array(view.master_names.size());
-  for (const std::string& name : view.master_names) TellMasterNamed(call, view, name);
+  const std::vector<std::string> names = MasterNames(call, view);
+  call.reply.Array(names.size());
+  for (const std::string& name : names) TellMasterNamed(call, view, name);
 }
 
 void TellMasterAddress(Call& call, const SentinelView& view) {
-  const SentinelNode* const master = call.around->refer(view, *call.client);
+  const SentinelNode* const master = ReferTo(call, view, call.words[2]);
   if (master == nullptr) return call.reply.NullArray();
   call.reply.Array(2);
   call.reply.Text(master->host);
@@ -66,7 +94,7 @@ void TellMasterAddress(Call& call, const SentinelView& view) {
 }
 
 void TellSentinels(Call& call, const SentinelView& view) {
-  const std::vector<SentinelNode> others = OtherSentinels(view);
+  const std::vector<SentinelNode> others = OtherSentinels(call, view);
   call.reply.Array(others.size());
   for (const SentinelNode& node : others) {
     TellFields(call.reply, FieldsOfInstance(NodeIdOf(node.name), node, "sentinel"));
@@ -82,8 +110,9 @@ void TellSentinelId(Call& call, const SentinelView&) {
 }
 
 void TellQuorum(Call& call, const SentinelView& view) {
-  if (!view.master) return call.reply.Error("NOQUORUM this node knows of no node that serves");
-  call.reply.Simple("OK " + std::to_string(view.nodes.size()) +
+  if (MasterOf(call, view, call.words[2]) == nullptr)
+    return call.reply.Error("NOQUORUM this node knows of no node that serves");
+  call.reply.Simple("OK " + std::to_string(OtherSentinels(call, view).size() + 1) +
                     " Sentinels are configured. Each decides by itself");
 }
 
@@ -132,8 +161,17 @@ void AboutSentinel(Call& call) {
   found->run(call, *call.around->sentinel());
 }
 
+void TellRoleOfSentinel(Call& call) {
+  const std::vector<std::string> names = MasterNames(call, *call.around->sentinel());
+  call.reply.Array(2);
+  call.reply.Text("sentinel");
+  call.reply.Array(names.size());
+  for (const std::string& name : names) call.reply.Text(name);
+}
+
 // Clients that have found a node by way of Sentinel ask this first.
 void TellRole(Call& call) {
+  if (call.around->is_sentinel) return TellRoleOfSentinel(call);
   call.client->has_asked_role = true;
   call.reply.Array(3);
   call.reply.Text("master");
@@ -143,14 +181,32 @@ void TellRole(Call& call) {
 
 constexpr RedisCommand kSentinelCommands[] = {
     {"role", 1, Use::kConnection, 0, 0, 0, TellRole, "server", "Returns the replication role.",
-     "every node is a master without replicas"},
+     "every node is a master without replicas", kAtSentinel},
     {"sentinel", -2, Use::kConnection, 0, 0, 0, AboutSentinel, "sentinel",
      "A container for Redis Sentinel commands.",
      "CKQUORUM, GET-MASTER-ADDR-BY-NAME, HELP, MASTER, MASTERS, MYID, REPLICAS, SENTINELS and "
-     "SLAVES; see Sentinel clients"},
+     "SLAVES; see Sentinel clients",
+     kAtSentinel},
 };
 
 }  // namespace
+
+InfoLines SentinelSection(const Call& call) {
+  const std::shared_ptr<const SentinelView> view = call.around->sentinel();
+  const std::vector<std::string> names = MasterNames(call, *view);
+  const std::string sentinels = std::to_string(OtherSentinels(call, *view).size() + 1);
+  const auto describe = [&](const std::string& name) {
+    const SentinelNode* const master = view->MasterNamed(name);
+    const std::string state =
+        master == nullptr ? "odown,address=?:0"
+                          : "ok,address=" + master->host + ':' + std::to_string(master->port);
+    return "name=" + name + ",status=" + state + ",slaves=0,sentinels=" + sentinels;
+  };
+  InfoLines lines = {{"sentinel_masters", std::to_string(names.size())}, {"sentinel_tilt", "0"}};
+  for (std::size_t i = 0; i < names.size(); ++i)
+    lines.emplace_back("master" + std::to_string(i), describe(names[i]));
+  return lines;
+}
 
 std::span<const RedisCommand> SentinelCommands() {
   return kSentinelCommands;

@@ -158,14 +158,16 @@ void AboutCommands(Call& call) {
 
 constexpr RedisCommand kServerCommands[] = {
     {"command", -1, Use::kConnection, 0, 0, 0, AboutCommands, "server",
-     "Returns detailed information about all commands.", "COUNT, DOCS, GETKEYS, INFO and LIST"},
+     "Returns detailed information about all commands.", "COUNT, DOCS, GETKEYS, INFO and LIST",
+     kAtSentinel},
     {"config", -2, Use::kConnection, 0, 0, 0, Configure, "server",
      "A container for server configuration commands.",
      "GET for settings that clients check; SET for the slow log's threshold, and for notifications "
      "that the topology has",
      kHasSecrets},
     {"info", -1, Use::kConnection, 0, 0, 0, ReplyWithInfo, "server",
-     "Returns information and statistics about the server.", "see Monitoring", kMayCountKeys},
+     "Returns information and statistics about the server.", "see Monitoring",
+     kMayCountKeys | kAtSentinel},
     {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", "",
      kRunsInside},
 };

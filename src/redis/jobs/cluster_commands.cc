@@ -3,6 +3,8 @@
 // Nobody is ever answered MOVED: each node answers for each key, and a client that goes by an old
 // map only makes one step more. On by `redis_cluster` in the topology file.
 
+#include "redis/jobs/cluster_commands.h"
+
 #include <algorithm>
 
 #include "api/cluster_map.h"
@@ -18,18 +20,6 @@ namespace {
 constexpr ByteView kNoCluster = "ERR This instance has cluster support disabled";
 constexpr std::uint16_t kBusOffset = 10'000;  // where a Redis would have its bus; nobody asks there
 
-using ThenMap = void (*)(Call&, const api::ClusterMap&);
-
-void AskMap(Call& call, ThenMap then) {
-  api::GetClusterMap get;
-  get.space = call.database.space;
-  call.Ask({std::move(get)}, [then](Call& asked) {
-    const auto& values = asked.answers[0].values;
-    const auto map = Decode<api::ClusterMap>(values.empty() ? Bytes() : values[0]);
-    map ? then(asked, *map) : asked.reply.Error("ERR the node's answer is damaged");
-  });
-}
-
 void TellNode(Reply& reply, const api::ClusterNode& node) {
   reply.Array(4);
   reply.Text(node.host);
@@ -38,13 +28,14 @@ void TellNode(Reply& reply, const api::ClusterNode& node) {
   reply.Array(0);
 }
 
+// Clients give each node one role, so a master is not listed as a replica of other slots.
 void TellSlots(Call& call, const api::ClusterMap& map) {
   call.reply.Array(map.ranges.size());
   for (const api::SlotRange& range : map.ranges) {
-    call.reply.Array(2 + range.nodes.size());
+    call.reply.Array(3);
     call.reply.Integer(range.first);
     call.reply.Integer(range.last);
-    for (const std::uint32_t at : range.nodes) TellNode(call.reply, map.nodes.at(at));
+    TellNode(call.reply, map.nodes.at(range.nodes.at(0)));
   }
 }
 
@@ -175,6 +166,24 @@ constexpr RedisCommand kClusterCommands[] = {
 };
 
 }  // namespace
+
+void AskMap(Call& call, ThenMap then) {
+  api::GetClusterMap get;
+  get.space = call.database.space;
+  call.Ask({std::move(get)}, [then](Call& asked) {
+    const auto& values = asked.answers[0].values;
+    const auto map = Decode<api::ClusterMap>(values.empty() ? Bytes() : values[0]);
+    map ? then(asked, *map) : asked.reply.Error("ERR the node's answer is damaged");
+  });
+}
+
+bool LacksShards(const Call& call) {
+  return call.database.is_sharded && call.command->Has(kCoversOwnSlots) && !call.shards;
+}
+
+bool HasNoSlots(const Call& call) {
+  return call.shards && !call.shards->NextSlotOf(call.around->node, 0);
+}
 
 std::span<const RedisCommand> ClusterCommands() {
   return kClusterCommands;

@@ -11,6 +11,7 @@
 #include "api/starting.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "redis/jobs/cluster_commands.h"
 #include "redis/jobs/earlier_release.h"
 #include "redis/jobs/global_wait.h"
 #include "redis/jobs/home_steps.h"
@@ -263,6 +264,12 @@ std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
 }
 
 void Dispatch(Call& call) {
+  if (LacksShards(call)) {
+    return AskMap(call, [](Call& asked, const api::ClusterMap& map) {
+      asked.shards = std::make_shared<const api::ClusterMap>(map);
+      Dispatch(asked);
+    });
+  }
   // A PUBLISH that follows nothing need not go to the home.
   if (JoinsHomeStep(call) && !call.command->Has(kPublishes)) return RunAtHome(call);
   if (SharedSlotOf(call)) return SendStep(call);

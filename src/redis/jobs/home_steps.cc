@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/perhaps_done.h"
+#include "redis/jobs/cluster_commands.h"
 #include "redis/jobs/multi_commands.h"
 #include "redis/jobs/steps.h"
 #include "redis/multi.h"
@@ -272,7 +273,7 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
 
 bool JoinsHomeStep(const Call& call) {
   const bool is_job = call.command->Has(kListsAllKeys) || call.command->Has(kDeletesAllKeys);
-  if (!call.database.is_home || is_job) return false;
+  if (!call.database.is_home || is_job || LacksShards(call) || HasNoSlots(call)) return false;
   if (!call.queued)
     return call.command->use != Use::kConnection && RunsAtHome(*call.command, *call.client);
   if (!IsTransaction(call)) return true;

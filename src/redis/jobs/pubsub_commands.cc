@@ -43,7 +43,7 @@ bool MaySubscribe(Call& call) {
     call.reply.Error(kNobodyListens);
     return false;
   }
-  if (IsForSomeSpaces(*call.client)) {
+  if (IsForSomeSpaces(*call.client) && !call.around->is_sentinel) {
     call.reply.Error("NOPERM \"" + call.client->grant->holder +
                      "\" is for some namespaces only; channels are region-wide");
     return false;
@@ -165,7 +165,7 @@ constexpr RedisCommand kPubSubCommands[] = {
     {"psubscribe", -2, Use::kConnection, 0, 0, 0,
      +[](Call& call) { SubscribeTo(call, Topic::kPattern); }, "pubsub",
      "Listens for messages published to channels that match one or more patterns.", kInRegion,
-     kWhileSubscribed | kNoMulti},
+     kWhileSubscribed | kNoMulti | kAtSentinel},
     {"publish", 3, Use::kNoKeys, 0, 0, 0, +[](Call& call) { PublishTo(call, Topic::kChannel); },
      "pubsub", "Posts a message to a channel.", kInRegion, kPublishes},
     {"pubsub", -2, Use::kNoKeys, 0, 0, 0, AboutPubSub, "pubsub",
@@ -173,7 +173,7 @@ constexpr RedisCommand kPubSubCommands[] = {
     {"punsubscribe", -1, Use::kConnection, 0, 0, 0,
      +[](Call& call) { UnsubscribeFrom(call, Topic::kPattern); }, "pubsub",
      "Stops listening to messages published to channels that match one or more patterns.", "",
-     kWhileSubscribed | kNoMulti},
+     kWhileSubscribed | kNoMulti | kAtSentinel},
     {"spublish", 3, Use::kNoKeys, 0, 0, 0, +[](Call& call) { PublishTo(call, Topic::kShard); },
      "pubsub", "Post a message to a shard channel", kShards, kPublishes | kShardChannel},
     {"ssubscribe", -2, Use::kConnection, 0, 0, 0,
@@ -181,13 +181,15 @@ constexpr RedisCommand kPubSubCommands[] = {
      "Listens for messages published to shard channels.", kShards, kWhileSubscribed | kNoMulti},
     {"subscribe", -2, Use::kConnection, 0, 0, 0,
      +[](Call& call) { SubscribeTo(call, Topic::kChannel); }, "pubsub",
-     "Listens for messages published to channels.", kInRegion, kWhileSubscribed | kNoMulti},
+     "Listens for messages published to channels.", kInRegion,
+     kWhileSubscribed | kNoMulti | kAtSentinel},
     {"sunsubscribe", -1, Use::kConnection, 0, 0, 0,
      +[](Call& call) { UnsubscribeFrom(call, Topic::kShard); }, "pubsub",
      "Stops listening to messages posted to shard channels.", "", kWhileSubscribed | kNoMulti},
     {"unsubscribe", -1, Use::kConnection, 0, 0, 0,
      +[](Call& call) { UnsubscribeFrom(call, Topic::kChannel); }, "pubsub",
-     "Stops listening to messages posted to channels.", "", kWhileSubscribed | kNoMulti},
+     "Stops listening to messages posted to channels.", "",
+     kWhileSubscribed | kNoMulti | kAtSentinel},
 };
 
 }  // namespace

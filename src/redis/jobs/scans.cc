@@ -8,6 +8,7 @@
 #include "base/big_endian.h"
 #include "base/cluster_slot.h"
 #include "base/codec.h"
+#include "redis/jobs/cluster_commands.h"
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/jobs/quorum_reads.h"
@@ -61,13 +62,33 @@ api::KeyPage KeysIn(const api::ClientAnswer& answer) {
   return page ? std::move(*page) : api::KeyPage{};
 }
 
+// In a sharded cluster, this leaves out the keys of other masters, and skips their slots.
+api::KeyPage OwnKeysIn(const Call& call) {
+  static constexpr unsigned kBelowSlot = 64 - kSlotBits;
+  api::KeyPage page = KeysIn(call.answers[0]);
+  if (!call.shards) return page;
+  const auto own_from = [&](std::uint16_t slot) {
+    return call.shards->NextSlotOf(call.around->node, slot);
+  };
+  std::erase_if(page.keys, [&](const api::ListedKey& key) {
+    return own_from(SlotOf(key.key)) != SlotOf(key.key);
+  });
+  if (CursorOf(page.next) == 0) return page;
+  const auto token = ReadBigEndian<std::uint64_t>(ByteView(page.next).substr(kTokenAt));
+  const auto slot = own_from(static_cast<std::uint16_t>(token >> kBelowSlot));
+  page.next =
+      slot ? std::max(page.next, PlaceOfToken(std::uint64_t{*slot} << kBelowSlot, call.database))
+           : Bytes();
+  return page;
+}
+
 // Goes through all keys that begin so; `take` returns whether it wants more.
 void ReadAllKeys(Call& call, api::ListKeys list, std::function<bool(Call&, api::KeyPage&)> take,
                  Call::Then then) {
   api::ListKeys next = list;
   call.Ask({std::move(list)}, [next = std::move(next), take = std::move(take),
                                then = std::move(then)](Call& asked) mutable {
-    api::KeyPage page = KeysIn(asked.answers[0]);
+    api::KeyPage page = OwnKeysIn(asked);
     next.after = page.next;
     if (!take(asked, page)) return;
     if (next.after.empty()) return then(asked);
@@ -145,11 +166,12 @@ void FindPlace(Call& call, std::uint64_t cursor,
 void ScanKeys(Call& call) {
   const ScanOptions options = ScanOptionsOf(call.words, std::nullopt);
   if (!options.error.empty()) return call.Fail(options.error);
+  if (HasNoSlots(call)) return ReplyWithPage(call.reply, 0, {});
   api::ListKeys list = AllKeysOf(call, {});
   list.limit = LimitOf(options.count, kKeysLeast);
   list.after = PlaceOf(options.cursor, call.database);
   call.Ask({std::move(list)}, [options](Call& asked) {
-    const api::KeyPage page = KeysIn(asked.answers[0]);
+    const api::KeyPage page = OwnKeysIn(asked);
     std::vector<Bytes> keys;
     for (const api::ListedKey& key : page.keys) {
       if (IsOfType(key, options.type) && Matches(options.pattern, key.key)) keys.push_back(key.key);
@@ -159,6 +181,7 @@ void ScanKeys(Call& call) {
 }
 
 void KeysMatching(Call& call) {
+  if (HasNoSlots(call)) return call.reply.Array(0);
   const Bytes pattern = call.words[1];
   const auto keys = std::make_shared<std::vector<Bytes>>();
   const auto take = [=, bytes = std::size_t{0}](Call& asked, api::KeyPage& page) mutable {
@@ -180,6 +203,7 @@ void KeysMatching(Call& call) {
 }
 
 void CountKeys(Call& call) {
+  if (HasNoSlots(call)) return call.reply.Integer(0);
   call.Ask({api::CountKeys{{call.database.space}}}, [](Call& asked) {
     const std::vector<Bytes>& values = asked.answers[0].values;
     Result<api::KeyCount> count = Decode<api::KeyCount>(values.empty() ? ByteView() : values[0]);

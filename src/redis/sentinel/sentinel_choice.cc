@@ -17,6 +17,11 @@ bool IsClearlyBetter(const MasterCandidate& one, const MasterCandidate& other) {
 
 }  // namespace
 
+bool HasHeld(bool holds, Instant now, Instant& since) {
+  since = holds ? std::min(since, now) : kNever;
+  return holds && now - since >= kSentinelPatience;
+}
+
 const MasterCandidate* ChooseMaster(std::span<const MasterCandidate> candidates,
                                     std::string_view present) {
   const auto kept = std::ranges::find(candidates, present, &MasterCandidate::name);

@@ -16,6 +16,13 @@
 
 namespace meridian::redis {
 
+// A move breaks connections, and regions notice a common fault at different moments.
+inline constexpr Duration kSentinelPatience = std::chrono::seconds(3);
+inline constexpr unsigned kMissesOfADeath = 2;
+
+// Returns whether the condition has held without a break for that patience.
+bool HasHeld(bool holds, Instant now, Instant& since);
+
 // What speaks against a node, the gravest first. Less is better.
 struct Handicap {
   bool is_unable = false;     // It would refuse commands, so it is never named.

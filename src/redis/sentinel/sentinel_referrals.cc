@@ -2,15 +2,15 @@
 
 namespace meridian::redis {
 
-const SentinelNode* SentinelReferrals::Refer(Instant now, const SentinelView& view,
-                                             const std::string& host) {
-  if (!view.master || (view.is_stranded && home_clients_.contains(host))) return nullptr;
-  if (view.NamesSelf()) {
+bool SentinelReferrals::Refer(Instant now, const SentinelView& view, const SentinelNode& master,
+                              const std::string& host) {
+  if (view.is_stranded && home_clients_.contains(host)) return false;
+  if (master.vicinity == Vicinity::kSelf) {
     OnReferred(now, host);
-  } else if (to_pass_on_.size() < kHostsMax) {
-    to_pass_on_.insert(host);
+  } else if (auto& hosts = to_pass_on_[master.name]; hosts.size() < kHostsMax) {
+    hosts[host] = now;
   }
-  return &*view.master;
+  return true;
 }
 
 void SentinelReferrals::OnReferred(Instant now, const std::string& host) {
@@ -26,18 +26,23 @@ void SentinelReferrals::NoteHomeClient(const std::string& host) {
   if (home_clients_.size() < kHostsMax) home_clients_.insert(host);
 }
 
-std::vector<std::string> SentinelReferrals::TakeHostsToPassOn(std::size_t most) {
+std::vector<std::string> SentinelReferrals::TakeHostsFor(const std::string& node,
+                                                         std::size_t most) {
   std::vector<std::string> hosts;
-  while (!to_pass_on_.empty() && hosts.size() < most) {
-    hosts.push_back(std::move(to_pass_on_.extract(to_pass_on_.begin()).value()));
+  auto& waiting = to_pass_on_[node];
+  while (!waiting.empty() && hosts.size() < most) {
+    hosts.push_back(std::move(waiting.extract(waiting.begin()).key()));
   }
+  if (waiting.empty()) to_pass_on_.erase(node);
   return hosts;
 }
 
 void SentinelReferrals::Forget(Instant now, const SentinelView& view) {
-  std::erase_if(referred_at_, [&](const auto& one) { return now > one.second + 2 * kWindow; });
+  const auto is_old = [&](const auto& one) { return now > one.second + 2 * kWindow; };
+  std::erase_if(referred_at_, is_old);
+  for (auto& [node, hosts] : to_pass_on_) std::erase_if(hosts, is_old);
+  std::erase_if(to_pass_on_, [](const auto& one) { return one.second.empty(); });
   if (!view.is_stranded) home_clients_.clear();
-  if (!view.master || view.NamesSelf()) to_pass_on_.clear();
 }
 
 }  // namespace meridian::redis

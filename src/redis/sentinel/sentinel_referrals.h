@@ -21,8 +21,9 @@ class SentinelReferrals {
   static constexpr Duration kWindow = std::chrono::seconds(4);
   static constexpr std::size_t kHostsMax = 16'384;
 
-  // Returns whom a client on that host is told, or null for nobody.
-  const SentinelNode* Refer(Instant now, const SentinelView& view, const std::string& host);
+  // Returns whether a client on that host is told of that master.
+  bool Refer(Instant now, const SentinelView& view, const SentinelNode& master,
+             const std::string& host);
   // Another node has named this one to that host.
   void OnReferred(Instant now, const std::string& host);
   // Ask this while the connection is young, for referrals of other nodes arrive late.
@@ -30,13 +31,13 @@ class SentinelReferrals {
   // A client on that host was sent away because it needs a home.
   void NoteHomeClient(const std::string& host);
 
-  bool HasHostsToPassOn() const { return !to_pass_on_.empty(); }
-  std::vector<std::string> TakeHostsToPassOn(std::size_t most);
+  bool HasHostsFor(const std::string& node) const { return to_pass_on_.contains(node); }
+  std::vector<std::string> TakeHostsFor(const std::string& node, std::size_t most);
   void Forget(Instant now, const SentinelView& view);
 
  private:
   std::map<std::string, Instant> referred_at_;
-  std::set<std::string> to_pass_on_;
+  std::map<std::string, std::map<std::string, Instant>> to_pass_on_;  // These are keyed by node.
   std::set<std::string> home_clients_;
 };
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,6 +22,8 @@ struct SentinelNode {
   std::string host;
   std::uint16_t port = 0;
   Vicinity vicinity = Vicinity::kSelf;
+  std::string sentinel_host{};
+  std::uint16_t sentinel_port = 0;
 
   friend bool operator==(const SentinelNode&, const SentinelNode&) = default;
 };
@@ -32,7 +35,18 @@ struct SentinelView {
   // The node names itself for want of a better one, but is cut off from a home. That home's clients
   // are named nobody, so that they ask the other sentinels that they know.
   bool is_stranded = false;
+  // At the sentinel port, these names have masters of their own. Any other means the first region.
+  std::map<std::string, std::optional<SentinelNode>> masters{};
+  std::string first_region{};
 
+  // Returns null if nobody can be named.
+  const SentinelNode* MasterNamed(const std::string& name) const {
+    const auto found = masters.find(masters.contains(name) ? name : first_region);
+    if (found == masters.end()) return nullptr;
+    const std::optional<SentinelNode>& named = found->second;
+    return named ? &*named : nullptr;
+  }
+  const SentinelNode* OwnChoice() const { return master ? &*master : nullptr; }
   bool NamesSelf() const { return master && master->vicinity == Vicinity::kSelf; }
   friend bool operator==(const SentinelView&, const SentinelView&) = default;
 };

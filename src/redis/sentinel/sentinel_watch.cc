@@ -8,13 +8,6 @@ namespace {
 
 constexpr std::size_t kProbedOfARegion = 3;
 constexpr Duration kReportIsGoodFor = std::chrono::seconds(4);
-constexpr unsigned kMissesOfADeath = 2;
-
-// Returns whether the condition has held without a break for the watch's patience.
-bool HasHeld(bool holds, Instant now, Instant& since) {
-  since = holds ? std::min(since, now) : kNever;
-  return holds && now - since >= SentinelWatch::kPatience;
-}
 
 }  // namespace
 
@@ -69,9 +62,11 @@ Handicap SentinelWatch::HandicapForOthers(Instant now) const {
 
 // A round asks a few nodes of each region, and the next round the next few.
 std::vector<std::string> SentinelWatch::TakePeerProbes(Instant now, bool has_subscribers,
-                                                       std::string_view urgent) {
+                                                       std::string_view urgent,
+                                                       const std::set<std::string>& watched) {
   const bool seeks = (is_used_ || is_drained_) && OwnHandicap(now) != Handicap{};
-  const bool is_round = (seeks || has_subscribers) && now >= round_at_ + kBetweenProbes;
+  const bool is_round =
+      (seeks || has_subscribers || !watched.empty()) && now >= round_at_ + kBetweenProbes;
   if (is_round) round_at_ = now, ++rounds_;
   if (!is_round && urgent.empty()) return {};
   std::map<std::string_view, std::vector<const SentinelNode*>> regions;
@@ -83,8 +78,8 @@ std::vector<std::string> SentinelWatch::TakePeerProbes(Instant now, bool has_sub
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       const SentinelNode& node = *nodes[(rounds_ * kProbedOfARegion + i) % nodes.size()];
       Peer& peer = peers_[node.name];
-      const bool is_wanted =
-          i < kProbedOfARegion || view_.master == node || (has_subscribers && peer.had_followers);
+      const bool is_wanted = i < kProbedOfARegion || view_.master == node ||
+                             watched.contains(node.name) || (has_subscribers && peer.had_followers);
       if (peer.is_asked || !((is_round && is_wanted) || node.name == urgent)) continue;
       peer.is_asked = true;
       peer.asked_at = now;

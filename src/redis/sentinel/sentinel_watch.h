@@ -1,16 +1,16 @@
-// Decides over time whom a node names as the master, and whom it has to ask to know that.
+// Decides whom a node names as the master at its Redis port, and whom it asks how they are.
 //
 //     OnOwn, OnHome ──┐
 //     TakePeerProbes ─┴─> OnReport ──> Decide ──> view(), and what +switch-master has to say
 //
-// A move breaks connections, and regions notice a common fault at different moments. So the master
-// stays until another has been better for kPatience, unless it is gone or was drained. Nobody else
-// is asked anything until Sentinel is used or the region is drained.
+// The master stays until another has been better for kSentinelPatience, unless it is gone or was
+// drained. Nobody else is asked anything until Sentinel is used or the region is drained.
 
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,7 +26,6 @@ struct SentinelReport {
 
 class SentinelWatch {
  public:
-  static constexpr Duration kPatience = std::chrono::seconds(3);
   static constexpr Duration kBetweenProbes = std::chrono::seconds(1);
   static constexpr Duration kHomeSilence = std::chrono::milliseconds(2500);
 
@@ -50,12 +49,15 @@ class SentinelWatch {
   std::vector<std::string> TakeHomeProbes(Instant now);
   void OnHome(const std::string& space, bool has_answered);
   // Subscribers have to hear of the death of any node. `urgent` is asked even if it is not due.
+  // If any nodes are `watched`, there are always rounds, and those nodes are in each.
   std::vector<std::string> TakePeerProbes(Instant now, bool has_subscribers,
-                                          std::string_view urgent = {});
+                                          std::string_view urgent = {},
+                                          const std::set<std::string>& watched = {});
   void OnReport(Instant now, const std::string& node, std::optional<SentinelReport> report);
 
   std::vector<Switch> Decide(Instant now);
   const SentinelView& view() const { return view_; }
+  Handicap OwnHandicap(Instant now) const;
   // A home that has not been tried yet counts as lacking here, so that nobody moves on a guess.
   Handicap HandicapForOthers(Instant now) const;
   // Whether nothing is wrong here, and nobody has used Sentinel.
@@ -79,7 +81,6 @@ class SentinelWatch {
     unsigned misses = 0;
   };
 
-  Handicap OwnHandicap(Instant now) const;
   std::vector<MasterCandidate> Candidates(Instant now) const;
   bool MovesAtOnce(const MasterCandidate* present, const MasterCandidate* best) const;
   const SentinelNode* Find(std::string_view name) const;

@@ -48,6 +48,30 @@ TEST_F(SentinelCommandsTest, TheOtherNodesAreSentinelsAndNoneIsAReplica) {
   EXPECT_EQ(Say("ROLE"), "*3\r\n" + Text("master") + Number(0) + "*0\r\n");
 }
 
+TEST_F(SentinelCommandsTest, AtTheSentinelPortTheNameChoosesTheMaster) {
+  around.is_sentinel = true;
+  view_.masters = {{"us-east", view_.nodes[0]}, {"eu-west", other_}, {"ap-south", std::nullopt}};
+  view_.first_region = "us-east";
+  EXPECT_THAT(Say("SENTINEL MASTER eu-west"), HasField("port", "7231"));
+  EXPECT_THAT(Say("SENTINEL MASTER any"), HasField("port", "7131"));
+  EXPECT_EQ(Say("SENTINEL GET-MASTER-ADDR-BY-NAME ap-south"), "*-1\r\n");
+  EXPECT_THAT(Say("SENTINEL MASTERS"),
+              testing::AllOf(HasField("name", "jobs"), HasField("name", "eu-west")));
+  EXPECT_THAT(Say("INFO sentinel"),
+              testing::HasSubstr("name=eu-west,status=ok,address=eu.example:7231"));
+}
+
+TEST_F(SentinelCommandsTest, TheSentinelPortServesNoKeysAndListsOnlyItsLike) {
+  around.is_sentinel = true;
+  EXPECT_THAT(Say("INFO server"), testing::HasSubstr("redis_mode:sentinel"));
+  EXPECT_THAT(Say("ROLE"), testing::StartsWith("*2\r\n" + Text("sentinel")));
+  for (const char* const line : {"GET k", "SELECT 0", "MULTI", "PUBLISH a b"})
+    EXPECT_THAT(Say(line), testing::StartsWith("-ERR unknown command")) << line;
+  EXPECT_EQ(Say("SENTINEL SENTINELS any"), "*0\r\n");
+  view_.nodes[1].sentinel_port = 7241;
+  EXPECT_THAT(Say("SENTINEL SENTINELS any"), HasField("port", "7241"));
+}
+
 TEST_F(SentinelCommandsTest, Resp3HasMaps) {
   Say("HELLO 3");
   EXPECT_THAT(Say("SENTINEL MASTER any"), testing::StartsWith("%10\r\n"));

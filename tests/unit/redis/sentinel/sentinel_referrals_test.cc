@@ -13,9 +13,15 @@ SentinelView ViewThatNames(Vicinity vicinity) {
   return {.master = SentinelNode{"node", "us", "host", 1, vicinity}};
 }
 
+bool ReferToChoice(SentinelReferrals& referrals, Instant now, const SentinelView& view,
+                   const char* host) {
+  return referrals.Refer(now, view, *view.OwnChoice(), host);
+}
+
 TEST(SentinelReferralsTest, ExplainOnlyConnectionsOfTheSameHostAndTime) {
   SentinelReferrals referrals;
-  ASSERT_NE(referrals.Refer(AtReferralSecond(100), ViewThatNames(Vicinity::kSelf), "app"), nullptr);
+  ASSERT_TRUE(
+      ReferToChoice(referrals, AtReferralSecond(100), ViewThatNames(Vicinity::kSelf), "app"));
   const auto explains = [&](const char* host, int opened) {
     return referrals.Explains(AtReferralSecond(std::max(opened, 100) + 1), host,
                               AtReferralSecond(opened));
@@ -29,10 +35,10 @@ TEST(SentinelReferralsTest, ExplainOnlyConnectionsOfTheSameHostAndTime) {
 
 TEST(SentinelReferralsTest, AHostThatIsSentElsewhereIsPassedOnOnce) {
   SentinelReferrals referrals;
-  referrals.Refer({}, ViewThatNames(Vicinity::kAbroad), "app");
+  ReferToChoice(referrals, {}, ViewThatNames(Vicinity::kAbroad), "app");
   EXPECT_FALSE(referrals.Explains({}, "app", {}));
-  EXPECT_EQ(referrals.TakeHostsToPassOn(5), std::vector<std::string>{"app"});
-  EXPECT_FALSE(referrals.HasHostsToPassOn());
+  EXPECT_EQ(referrals.TakeHostsFor("node", 5), std::vector<std::string>{"app"});
+  EXPECT_FALSE(referrals.HasHostsFor("node"));
 }
 
 TEST(SentinelReferralsTest, AStrandedNodeRefusesOnlyTheClientsOfHomesAndOnlyWhileItIs) {
@@ -40,10 +46,10 @@ TEST(SentinelReferralsTest, AStrandedNodeRefusesOnlyTheClientsOfHomesAndOnlyWhil
   SentinelView view = ViewThatNames(Vicinity::kSelf);
   view.is_stranded = true;
   referrals.NoteHomeClient("worker");
-  EXPECT_EQ(referrals.Refer({}, view, "worker"), nullptr);
-  EXPECT_NE(referrals.Refer({}, view, "cache"), nullptr);
+  EXPECT_FALSE(ReferToChoice(referrals, {}, view, "worker"));
+  EXPECT_TRUE(ReferToChoice(referrals, {}, view, "cache"));
   referrals.Forget({}, ViewThatNames(Vicinity::kSelf));
-  EXPECT_NE(referrals.Refer({}, view, "worker"), nullptr);
+  EXPECT_TRUE(ReferToChoice(referrals, {}, view, "worker"));
 }
 
 TEST(SentinelReferralsTest, AFullTableTakesHostsAgainOnceItHasForgotten) {
