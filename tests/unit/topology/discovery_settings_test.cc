@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "base/hash.h"
+#include "base/hex_digits.h"
 #include "topology/next_topology.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
@@ -14,7 +14,7 @@ namespace {
 
 auto ParseWithPorts(const std::string& ports) {
   return ParseTopology(
-      "system: test\nregions: {us: {id: 1, nodes: {n: {id: 1, rack: a, host: h, http: 1, ring: 2, "
+      "epoch: 1\nregions: {us: {id: 1, nodes: {n: {id: 1, rack: a, host: h, http: 1, ring: 2, "
       "client: 3, " +
       ports +
       "}}}}\nplacements: {all: {id: 1, replicas: {us: 1}}}\n"
