@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "api/access.h"
@@ -49,6 +50,7 @@ enum class Hearing : std::uint8_t { kOn, kSkipsNext, kOff };
 struct Client {
   void NoteWriteTo(const Database& written) {
     fewest_copies = std::min(fewest_copies.value_or(written.write_quorum), written.write_quorum);
+    are_writes_synced = are_writes_synced.value_or(true) && written.syncs;
   }
 
   std::uint64_t id = 0;
@@ -74,6 +76,7 @@ struct Client {
   bool has_killed_itself = false;
   UserSession session;
   std::optional<unsigned> fewest_copies;  // This is the lowest quorum of any of its writes.
+  std::optional<bool> are_writes_synced;  // This too has a value once it has written.
   Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be
   bool has_asked_sentinel = false;
   bool has_asked_role = false;
@@ -131,6 +134,8 @@ struct Surroundings {
       refer;
   // So many bytes of writes are on their way, of all connections with these surroundings.
   std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();
+  // These lines of INFO tell of the operating system and the process.
+  std::vector<std::pair<std::string, std::string>> process_facts;
   std::string node;  // its name
   std::uint16_t port = 0;
   bool is_sentinel = false;  // This is the sentinel port, which serves no keys.

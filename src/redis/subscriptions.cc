@@ -9,13 +9,14 @@ namespace meridian::redis {
 
 void Subscriptions::Add(Topic topic, const Bytes& name, Subscriber& who) {
   names_[At(topic)][name][who.id()] = &who;
-  clients_[At(topic)][who.id()].insert(name);
+  if (clients_[At(topic)][who.id()].insert(name).second) bytes_[who.id()] += BytesOf(name);
 }
 
 void Subscriptions::Remove(Topic topic, const Bytes& name, const Subscriber& who) {
   const auto client = clients_[At(topic)].find(who.id());
   if (client == clients_[At(topic)].end() || client->second.erase(name) == 0) return;
   if (client->second.empty()) clients_[At(topic)].erase(client);
+  if ((bytes_[who.id()] -= BytesOf(name)) == 0) bytes_.erase(who.id());
   const auto listeners = names_[At(topic)].find(name);
   listeners->second.erase(who.id());
   if (listeners->second.empty()) names_[At(topic)].erase(listeners);
@@ -35,8 +36,18 @@ const Subscriptions::Names& Subscriptions::NamesOf(Topic topic, const Subscriber
 }
 
 bool Subscriptions::Has(const Subscriber& who) const {
-  return !NamesOf(Topic::kChannel, who).empty() || !NamesOf(Topic::kPattern, who).empty() ||
-         !NamesOf(Topic::kShard, who).empty();
+  return bytes_.contains(who.id());
+}
+
+// A subscription has a node in each of three trees, and two of them hold its name.
+std::size_t Subscriptions::BytesOf(ByteView name) {
+  static constexpr std::size_t kOfNodes = 288;
+  return kOfNodes + 2 * name.size();
+}
+
+std::size_t Subscriptions::BytesOf(const Subscriber& who) const {
+  const auto client = bytes_.find(who.id());
+  return client == bytes_.end() ? 0 : client->second;
 }
 
 std::uint64_t Subscriptions::Tell(Topic topic, ByteView channel, ByteView payload) const {

@@ -51,6 +51,9 @@ class Subscriptions {
   const Names& NamesOf(Topic topic, const Subscriber& who) const;
   // Whether it listens to anything.
   bool Has(const Subscriber& who) const;
+  // These two return the memory of one subscription, and that of all of a client's.
+  static std::size_t BytesOf(ByteView name);
+  std::size_t BytesOf(const Subscriber& who) const;
 
   // Tells those who listen to the channel, or, unless it is a shard's, to a pattern that it
   // matches. How many messages that were.
@@ -64,6 +67,7 @@ class Subscriptions {
 
   std::array<std::map<Bytes, std::map<std::uint64_t, Subscriber*>, std::less<>>, kTopics> names_;
   std::array<std::map<std::uint64_t, Names>, kTopics> clients_;
+  std::map<std::uint64_t, std::size_t> bytes_;  // Each client that listens has an entry.
 };
 
 // What one node asks the servers of all.
