@@ -9,7 +9,9 @@ namespace meridian::redis {
 
 void Subscriptions::Add(Topic topic, const Bytes& name, Subscriber& who) {
   names_[At(topic)][name][who.id()] = &who;
-  if (clients_[At(topic)][who.id()].insert(name).second) bytes_[who.id()] += BytesOf(name);
+  if (!clients_[At(topic)][who.id()].insert(name).second) return;
+  bytes_[who.id()] += BytesOf(name);
+  memory_.hold(all_bytes_ += BytesOf(name));
 }
 
 void Subscriptions::Remove(Topic topic, const Bytes& name, const Subscriber& who) {
@@ -17,6 +19,7 @@ void Subscriptions::Remove(Topic topic, const Bytes& name, const Subscriber& who
   if (client == clients_[At(topic)].end() || client->second.erase(name) == 0) return;
   if (client->second.empty()) clients_[At(topic)].erase(client);
   if ((bytes_[who.id()] -= BytesOf(name)) == 0) bytes_.erase(who.id());
+  memory_.hold(all_bytes_ -= BytesOf(name));
   const auto listeners = names_[At(topic)].find(name);
   listeners->second.erase(who.id());
   if (listeners->second.empty()) names_[At(topic)].erase(listeners);

@@ -11,8 +11,10 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
@@ -43,6 +45,14 @@ class Subscriber {
 class Subscriptions {
  public:
   using Names = std::set<Bytes, std::less<>>;
+  // This is the budget against which the subscriptions count.
+  struct Memory {
+    std::function<bool(std::size_t more_bytes)> has_room = [](std::size_t) { return true; };
+    std::function<void(std::size_t all_bytes)> hold = [](std::size_t) {};
+  };
+
+  void Use(Memory memory) { memory_ = std::move(memory); }
+  bool HasRoomFor(std::size_t bytes) const { return memory_.has_room(bytes); }
 
   void Add(Topic topic, const Bytes& name, Subscriber& who);
   void Remove(Topic topic, const Bytes& name, const Subscriber& who);
@@ -68,6 +78,8 @@ class Subscriptions {
   std::array<std::map<Bytes, std::map<std::uint64_t, Subscriber*>, std::less<>>, kTopics> names_;
   std::array<std::map<std::uint64_t, Names>, kTopics> clients_;
   std::map<std::uint64_t, std::size_t> bytes_;  // Each client that listens has an entry.
+  std::size_t all_bytes_ = 0;
+  Memory memory_;
 };
 
 // What one node asks the servers of all.
