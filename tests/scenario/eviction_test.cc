@@ -138,7 +138,7 @@ TEST(EvictionTest, ItLosesToAConcurrentWrite) {
 }
 
 TEST(EvictionTest, ASmallerSizeTakesEffectWithoutAWriteAndThenNothingIsRead) {
-  SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
+  SimulatedCache cache(SimulatedCache::WithCache({.partition_bits = 4, .regions = 1}));
   cache.Write(200);
   topology::Topology next = cache.s.topology();
   ++next.epoch.value;

@@ -68,7 +68,8 @@ TEST(StandbysTest, AHomeWhoseMachinesWentBackUnnoticedStopsInsteadOfDiverging) {
   EXPECT_EQ(h.Say(h.In(1), {"GET", "k"}), "forgotten");
 }
 
-TEST(StandbysTest, ALogThatWasForcedOutOfNothingErasesNoRows) {
+// A home that has restarted does not know that it has served, so it begins no log by itself.
+void ForceALogOutOfNothing(bool restarts_home) {
   StandbySchedule h(Survives::kUnset);
   EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "all there is"}), "OK");
   topology::Topology next = h.s.topology();
@@ -80,14 +81,23 @@ TEST(StandbysTest, ALogThatWasForcedOutOfNothingErasesNoRows) {
                                                           : message.body;
   });
   ASSERT_EQ(h.s.Apply(h.In(1), next).status, api::Status::kOk);
+  if (restarts_home) {
+    h.Kill(1);
+    h.Revive(1, false);
+  }
   h.AwaitThat([&] { return !ReplicasOfHome(h.s.cluster(), {2}).empty(); });
   h.s.RunFor(seconds(2));
   EXPECT_EQ(h.Order(2, api::HomeOrder::kForce).status, api::Status::kOk);
   h.Keep<wan::RegionHomeLog>();
   h.s.RunFor(seconds(5));
-  EXPECT_EQ(h.Order(1, api::HomeOrder::kForce).status, api::Status::kOk);
+  EXPECT_EQ(h.Order(1, api::HomeOrder::kForce).status == api::Status::kOk, restarts_home);
   h.AwaitWhole();
   EXPECT_EQ(h.Say(h.In(2), {"GET", "k"}), "all there is");
+}
+
+TEST(StandbysTest, ALogThatWasForcedOutOfNothingErasesNoRows) {
+  ForceALogOutOfNothing(true);
+  ForceALogOutOfNothing(false);
 }
 
 TEST(StandbysTest, AHomeThatIsCutOffInEitherDirectionIsReplaced) {

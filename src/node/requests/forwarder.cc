@@ -67,7 +67,10 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
     started.may_have_acted = route.attempt && route.attempt->is_retry && route.sender == NodeId{};
     started.route = route;
   }
-  started.share = api::IsOnce(started.command) || started.route ? timeout : timeout / tries;
+  // A write that a client sends to a filled primary is done once, even if that one is unfit.
+  const bool is_own = !started.route && !route.skips_self && request.list->IsPrimary(Self());
+  started.is_once = api::IsOnce(started.command) || (is_own && started.writes());
+  started.share = started.is_once || started.route ? timeout : timeout / tries;
   Try(now, requests_.find(id));
 }
 
@@ -355,8 +358,8 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
     const bool has_restarted =
         request.sent && request.incarnation != 0 && request.incarnation != refused.incarnation;
     request.may_have_acted |= has_restarted;
-    if (has_restarted && api::IsOnce(request.command)) return RefuseForRestart(at);
-    if (request.sent && request.writes() && api::IsOnce(request.command)) {
+    if (has_restarted && request.is_once) return RefuseForRestart(at);
+    if (request.sent && request.writes() && request.is_once) {
       request.bound_to = NodeId{from.number};
     }
     if (request.answer) return End(at, std::move(request.answer));
@@ -366,7 +369,7 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
   }
   if (request.incarnation != refused.addressed) return;  // sent again since
   if (refused.addressed != 0 && (request.sent || request.bound_to)) request.may_have_acted = true;
-  if (!api::IsOnce(request.command) || !request.may_have_acted) {
+  if (!request.is_once || !request.may_have_acted) {
     request.bound_to.reset();
     return Send(now, at->first, request);
   }

@@ -108,6 +108,7 @@ class Forwarder {
     Instant deadline;
     std::uint64_t turn = 0;  // which primary is asked first, where any will do
     Duration share{};        // of the time, for a try
+    bool is_once = false;    // It is sent again only if nothing can have come of it.
 
     std::optional<Route> route;  // of a command for a sequencer
 
