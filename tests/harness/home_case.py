@@ -13,13 +13,17 @@ WITHOUT_HOME = {"default": "policy: siblings", "cache": "policy: lww, database: 
 
 
 class HomeCase(SandboxTest):
+    has_sentinels = False
+    settings: Sequence[str] = ("partitions: 16",)
+
     def start_system(self, nodes: Sequence[int], placements: Sequence[str] = (),
                      namespaces: Sequence[str] = (), options: str = "") -> None:
         """`nodes` has a count for each region. Database 1 is `cache`, which has no home."""
         processes = [process for (region, port), count in zip(REGIONS.items(), nodes)
-                     for process in region_of(region, port, count)]
+                     for process in region_of(region, port, count, has_sentinels=self.has_sentinels)]
         self.processes = {process.name: process for process in processes}
-        self.up(topology_text("test", 1, processes, WITHOUT_HOME, placements, namespaces), options)
+        self.up(topology_text("test", 1, processes, WITHOUT_HOME, placements, namespaces,
+                              self.settings), options)
         self.box.await_newest_format()
 
     def start_home(self, nodes: Sequence[int], placements: Sequence[str] = (),

@@ -17,6 +17,7 @@ class Process:
     is_gateway: bool
     http_port: int
     port_step: int = 10  # Its other ports follow at this distance.
+    has_sentinel: bool = False
 
     @property
     def name(self) -> str:
@@ -26,18 +27,26 @@ class Process:
     def redis_port(self) -> int:
         return self.http_port + 3 * self.port_step
 
+    @property
+    def sentinel_port(self) -> int:
+        return self.http_port + 4 * self.port_step
+
     def topology_entry(self) -> str:
         ring, outer = self.http_port + self.port_step, self.http_port + 2 * self.port_step
         rest = (f"wan: {outer}" if self.is_gateway else
                 f"client: {outer}, redis: {self.redis_port}, rack: r{self.number}")
+        if self.has_sentinel:
+            rest += f", sentinel: {self.sentinel_port}"
         return (f"      {self.name}: "
                 f"{{id: {self.number}, host: {HOST}, http: {self.http_port}, ring: {ring}, "
                 f"{rest}}}")
 
 
-def region_of(name: str, first_port: int, nodes: int, gateways: int = 1) -> list[Process]:
-    """A region uses forty ports, which is enough for six nodes and three gateways."""
-    return ([Process(name, n, False, first_port + n) for n in range(1, nodes + 1)]
+def region_of(name: str, first_port: int, nodes: int, gateways: int = 1,
+              has_sentinels: bool = False) -> list[Process]:
+    """A region uses forty ports, or fifty with sentinels, for up to six nodes and three gateways."""
+    return ([Process(name, n, False, first_port + n, has_sentinel=has_sentinels)
+             for n in range(1, nodes + 1)]
             + [Process(name, n, True, first_port + 6 + n) for n in range(1, gateways + 1)])
 
 

@@ -24,7 +24,7 @@ class Line:
 
 @dataclass(frozen=True, repr=False)
 class Many:
-    """An array (*), a set (~) or a map (%), whose names and values alternate in `items`."""
+    """An array (*), a set (~), a push (>) or a map (%), whose names and values alternate in `items`."""
     mark: str
     items: tuple["Reply", ...]
 
@@ -128,7 +128,7 @@ class Connection:
         mark, rest = chr(line[0]), line[1:-2]
         if mark == ":":
             return int(rest)
-        if mark not in "$*~%" or rest == b"-1":
+        if mark not in "$*~%>" or rest == b"-1":
             return Line(line[:-2])
         if mark == "$":
             bulk = self.stream.read(int(rest) + 2)

@@ -39,6 +39,11 @@ std::vector<SentinelNode> OtherSentinels(const Call& call, const SentinelView& v
     }
     if (node.vicinity != Vicinity::kSelf && node.port != 0) others.push_back(std::move(node));
   }
+  // A client tries these in order when this one is silent, and its whole region may be so.
+  if (call.around->is_sentinel) {
+    std::ranges::stable_partition(
+        others, [](const SentinelNode& node) { return node.vicinity != Vicinity::kRegion; });
+  }
   return others;
 }
 
