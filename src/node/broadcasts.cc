@@ -1,11 +1,45 @@
+// A subscriber gets every message or is disconnected. So a node's broadcasts and announcements have
+// consecutive ids, and it repeats the last one every second. Its peers judge these as they judge
+// the publications of other regions.
+
 #include "node/broadcasts.h"
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
+#include "api/notices.h"
 #include "api/request_rules.h"
 #include "topology/redis_nodes.h"
 
 namespace meridian::node {
+namespace {
+
+// So far the server may lag behind the notices. Of those that nobody waits for it answers only a
+// few, which show how far it has come.
+constexpr std::uint64_t kNoticesAheadMax = 65'536;
+constexpr std::uint64_t kNoticesPerAnswer = 64;
+// An asker has this number for a moment after the server was told of a loss. Its id counts the
+// losses since then.
+constexpr std::uint64_t kRecentLoss = UINT64_MAX;
+constexpr Duration kBetweenLossNotices = std::chrono::milliseconds(100);
+
+// A node that has run for so long would have heard the ids that a peer repeats. A younger one takes
+// what came before the first of them for older than its subscribers.
+constexpr std::uint64_t kPeersHeardWithinMs = 10'000;
+
+bool NumbersBroadcasts(const topology::Ring& ring) {
+  static constexpr Format kFirstFormat = 5;
+  return ring.format() >= kFirstFormat;
+}
+
+// The upper half of an id is the incarnation of its node. No placement has the id 0.
+local::Publication RegionalPublication(ProcessId origin, std::uint64_t id,
+                                       std::optional<Bytes> body) {
+  return {origin, id >> 32U, PlacementId{}, id & UINT32_MAX, kPeersHeardWithinMs, std::move(body)};
+}
+
+}  // namespace
 
 std::vector<ProcessId> Broadcasts::Listeners() const {
   std::vector<ProcessId> listeners;
@@ -29,6 +63,7 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
     publications_.Publish(now.monotonic, space->placement, command.body);
   }
   const std::uint64_t id = ++last_id_;
+  timers_.Arm(now.monotonic + kPatience, id);
   Told told{tag, {}, {}};
   const Bytes message = Pack(local::Notify{id, command.body});
   for (const ProcessId process : Listeners()) {
@@ -40,15 +75,17 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
   if (told.awaited.empty()) return turn_.Reply(tag, api::EncodeAnswer({}));
   const bool tells_own = told.awaited.contains(ring_.self());
   told_.emplace(id, std::move(told));
-  timers_.Arm(now.monotonic + kPatience, id);
   if (tells_own) TellOwnServer(now, {ring_.self(), id}, command.body);
 }
 
-// No broadcast has the id 0, so the answers to these are ignored.
+// Nobody answers a publication, or the id 0.
 void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
   const topology::Namespace* const found = ring_.topology().FindNamespace(space);
   if (found != nullptr) publications_.Publish(now.monotonic, found->placement, body);
-  const Bytes message = Pack(local::Notify{0, body});
+  const bool is_numbered = last_id_ != 0 && NumbersBroadcasts(ring_);
+  if (is_numbered) timers_.Arm(now.monotonic + kPatience, ++last_id_);
+  const Bytes message = is_numbered ? Pack(RegionalPublication(ring_.self(), last_id_, body))
+                                    : Pack(local::Notify{0, body});
   for (const ProcessId process : Listeners()) {
     process == ring_.self() ? TellOwnServer(now, {process, 0}, body) : turn_.Send(process, message);
   }
@@ -56,25 +93,43 @@ void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
 
 void Broadcasts::OnPublication(Moment now, local::Publication publication) {
   const Publications::Verdict verdict = publications_.Receive(now.monotonic, publication);
-  const bool is_dropped = verdict.is_new && askers_.size() >= kWaitingMax * 4;
-  if (verdict.has_gap || is_dropped) {
+  if (verdict.has_gap) {
     ++gaps_;
-    turn_.Tell({0, Bytes(api::kMissedNotice)});
+    const bool is_regional = publication.origin.region == ring_.self().region;
+    turn_.Tell(
+        {api::kUnansweredNotice, Bytes(is_regional ? api::kLostNotice : api::kMissedNotice)});
   }
   if (verdict.is_new) TellOwnServer(now, {ring_.self(), 0}, *std::move(publication.body));
 }
 
 void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
-  if (askers_.size() >= kWaitingMax * 4) {
+  const std::uint64_t oldest = askers_.empty() ? last_notice_ : askers_.begin()->first;
+  if (last_notice_ - std::min(oldest, last_notice_) >= kNoticesAheadMax) {
     ++dropped_;
+    const auto [loss, is_first] = askers_.emplace(kRecentLoss, Asker{ring_.self(), 0});
+    if (is_first) {
+      timers_.Arm(now.monotonic + kBetweenLossNotices, kRecentLoss);
+      turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
+    } else {
+      ++loss->second.id;
+    }
     return;
   }
-  askers_.emplace(++last_notice_, asker);
+  ++last_notice_;
+  if (asker.id == 0 && last_notice_ % kNoticesPerAnswer != 0)
+    return turn_.Tell({api::kUnansweredNotice, std::move(body)});
+  askers_.emplace(last_notice_, asker);
   timers_.Arm(now.monotonic + kPatience, last_notice_);
   turn_.Tell({last_notice_, std::move(body)});
 }
 
+// Ids are noted in any format, so that the end of an upgrade does not look like a gap.
 void Broadcasts::OnNotify(Moment now, ProcessId from, local::Notify message) {
+  const local::Publication numbered = RegionalPublication(from, message.id, Bytes());
+  if (publications_.Receive(now.monotonic, numbered).has_gap && NumbersBroadcasts(ring_)) {
+    ++gaps_;
+    turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
+  }
   TellOwnServer(now, {from, message.id}, std::move(message.body));
 }
 
@@ -103,7 +158,16 @@ void Broadcasts::Take(ProcessId from, std::uint64_t id, Bytes answer) {
 void Broadcasts::Tick(Moment now) {
   publications_.Tick(now.monotonic);
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
-    askers_.erase(id);
+    const auto asker = askers_.extract(id);
+    if (id == kRecentLoss && !asker.empty() && asker.mapped().id != 0)
+      turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
+    if (id == last_id_ && NumbersBroadcasts(ring_)) {
+      const Bytes beat = Pack(RegionalPublication(ring_.self(), id, std::nullopt));
+      for (const ProcessId process : Listeners()) {
+        if (process != ring_.self()) turn_.Send(process, beat);
+      }
+      timers_.Arm(now.monotonic + kPatience, id);
+    }
     const auto told = told_.extract(id);
     if (told.empty()) continue;
     ++unanswered_;
@@ -118,7 +182,7 @@ void Broadcasts::Describe(Moment, api::Report& report) const {
                  "Pub/Sub messages whose receiver count was not reported by every node in time.",
                  unanswered_);
   report.Counter("publication_gaps_total",
-                 "Times that Pub/Sub messages of another region were missed, so that subscribers "
+                 "Times that Pub/Sub messages of another node were missed, so that subscribers "
                  "were disconnected.",
                  gaps_);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "redis/command_marks.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -16,7 +17,6 @@ constexpr NotOffered kNotOffered[] = {
      "slaveof bgrewriteaof bgsave lastsave sync",
      "a node is looked after over HTTP and with the command meridian"},
     {"asking", "every node answers for every key"},
-    {"waitaof", "a write is answered when a quorum of the region has it"},
 };
 
 // Any other command's event has its own name.
@@ -26,19 +26,167 @@ constexpr std::pair<ByteView, ByteView> kEventsOfCommands[] = {
     {"decr decrby incr", "incrby"},
     {"geoadd", "zadd"},
     {"georadius georadiusbymember", "georadiusstore"},
-    {"hexpireat hpexpire hpexpireat", "hexpire"},
+    {"hgetdel", "hdel"},
     {"hmset hsetnx", "hset"},
-    {"pfmerge", "pfadd"},
-    {"zincrby", "zincr"},
 };
+
+// Each row has marks, and the commands that bear them. "client|" stands for all of its subcommands
+// but HELP. A mark that Redis does not know is for the rules of command_description.cc.
+constexpr std::pair<ByteView, ByteView> kMarksOfCommands[] = {
+    // These take the same time for a key of any size, or nearly.
+    {"fast",
+     "append decr decrby get getdel getex getset incr incrby incrbyfloat mget setnx strlen "
+     "bitfield_ro getbit pfadd"},
+    {"fast",
+     "hdel hexists hget hincrby hincrbyfloat hlen hmget hmset hset hsetnx hstrlen hexpire "
+     "hexpireat hexpiretime hgetdel hgetex hpersist hpexpire hpexpireat hpexpiretime hpttl "
+     "hsetex httl"},
+    {"fast",
+     "llen lpop lpush lpushx rpop rpush rpushx sadd scard sismember smismember smove spop srem "
+     "xack xadd xautoclaim xclaim xdel xlen xsetid"},
+    {"fast",
+     "bzpopmax bzpopmin zadd zcard zcount zincrby zlexcount zmscore zpopmax zpopmin zrank zrem "
+     "zrevrank zscore"},
+    {"fast",
+     "dbsize exists expire expireat expiretime move persist pexpire pexpireat pexpiretime pttl "
+     "renamenx touch ttl type unlink echo ping publish readonly readwrite role select spublish "
+     "time"},
+    // These say what happens to keys. A write without any of them updates its keys and needs room.
+    {"glances",
+     "exists hexists hlen hstrlen llen scard sismember strlen touch type watch xlen zcard "
+     "memory| object|"},
+    {"access",
+     "bitfield decr decrby eval evalsha getdel getex getset hgetdel hgetex hincrby hincrbyfloat "
+     "incr incrby incrbyfloat meridian.incrby move pfmerge set setbit zincrby"},
+    {"insert",
+     "append hsetnx linsert lpush lpushx msetnx pfadd pfmerge renamenx rpush rpushx sadd setnx "
+     "xgroup|create xgroup|createconsumer"},
+    {"delete",
+     "getdel hdel hgetdel lrem ltrim srem xautoclaim xdel xtrim xgroup|delconsumer "
+     "xgroup|destroy zrem zremrangebylex zremrangebyrank zremrangebyscore"},
+    {"delete RM", "del unlink"},
+    {"OW", "bitop mset msetnx psetex setex setnx"},
+    {"moves insert", "blmove brpoplpush lmove rpoplpush smove"},
+    {"moves OW", "rename renamenx"},
+    {"copies OW", "copy"},
+    {"combines", "bitop pfmerge"},
+    {"sorts", "sort sort_ro"},
+    {"rearranges",
+     "expire expireat getex hexpire hexpireat hgetex hpersist hpexpire hpexpireat move persist "
+     "pexpire pexpireat rename renamenx smove xack xclaim xgroup|setid xreadgroup"},
+    {"variable_flags", "bitfield set"},
+    {"not_key", "spublish ssubscribe sunsubscribe"},
+    // These say who may send a command, and when.
+    {"needs_data", "ping wait waitaof cluster| script|"},
+    {"stale", "cluster| script|load"},
+    {"noscript", "role wait waitaof client| config| script|"},
+    {"allow_busy", "script|kill"},
+    {"admin", "monitor role client|kill client|list client|no-evict config| slowlog|"},
+    {"@dangerous", "flushall flushdb info keys"},
+    {"@keyspace", "dbsize flushall flushdb object|help"},
+    {"@connection", "command command| command|help readonly readwrite wait waitaof"},
+    // These tell a cluster's client where to send a command, and how to join the replies.
+    {"request_policy:all_shards",
+     "dbsize flushall flushdb info keys ping randomkey wait waitaof script|exists script|kill"},
+    {"request_policy:all_nodes", "config|set script|flush script|load slowlog|"},
+    {"request_policy:multi_shard", "msetnx"},
+    {"request_policy:special", "scan"},
+    {"response_policy:all_succeeded",
+     "flushall flushdb mset ping config|set script|flush script|load slowlog|reset"},
+    {"response_policy:one_succeeded", "script|kill"},
+    {"response_policy:agg_sum", "dbsize del exists touch unlink slowlog|len"},
+    {"response_policy:agg_min", "msetnx wait waitaof"},
+    {"response_policy:agg_logical_and", "script|exists"},
+    {"response_policy:special", "info"},
+    // The replies of these depend on chance, time or the node.
+    {"nondeterministic_output",
+     "hrandfield randomkey spop srandmember zrandmember hscan scan sscan zscan hpttl httl pttl "
+     "time ttl xadd xautoclaim xclaim xpending xtrim xinfo|consumers info object| client|info "
+     "client|list cluster|info cluster|nodes cluster|shards cluster|slots slowlog|get "
+     "slowlog|len"},
+    {"nondeterministic_output_order",
+     "hgetall hkeys hvals keys sdiff sinter smembers sunion command command|docs command|info "
+     "command|list"},
+};
+
+constexpr std::pair<ByteView, ByteView> kMarksOfGroups[] = {
+    {"@bitmap", "bitmap"},
+    {"@connection", "connection"},
+    {"generic", "generic"},
+    {"@geo", "geo"},
+    {"@hash", "hash"},
+    {"@hyperloglog", "hyperloglog"},
+    {"@list", "list"},
+    {"pubsub", "pubsub"},
+    {"@scripting", "scripting"},
+    {"@set", "set"},
+    {"@sortedset", "sorted-set"},
+    {"@stream", "stream"},
+    {"@string", "string"},
+    {"@transaction", "transactions"},
+};
+
+constexpr std::pair<int, ByteView> kSubcommandsByArity[] = {
+    {2,
+     "client|getname client|id client|info cluster|info cluster|myid cluster|nodes "
+     "cluster|shards cluster|slots command|count memory|history pubsub|numpat script|kill "
+     "slowlog|len slowlog|reset"},
+    {-2,
+     "client|list command|docs command|info command|list pubsub|channels pubsub|numsub "
+     "pubsub|shardchannels pubsub|shardnumsub script|flush slowlog|get"},
+    {3,
+     "client|no-evict client|no-touch client|reply client|setname cluster|keyslot "
+     "object|encoding object|freq object|idletime object|refcount script|debug script|load "
+     "xinfo|groups"},
+    {-3, "client|kill config|get memory|usage script|exists xinfo|stream"},
+    {4, "client|setinfo xgroup|destroy xinfo|consumers"},
+    {-4, "command|getkeys command|getkeysandflags config|set"},
+    {5, "xgroup|createconsumer xgroup|delconsumer"},
+    {-5, "xgroup|create xgroup|setid"},
+    {2,
+     "client|help command|help config|help memory|help object|help pubsub|help script|help "
+     "slowlog|help xgroup|help xinfo|help"},
+};
+
+ByteView TakeName(ByteView& names) {
+  const ByteView name = names.substr(0, names.find(' '));
+  names.remove_prefix(std::min(name.size() + 1, names.size()));
+  return name;
+}
 
 bool HasName(ByteView names, ByteView name) {
   while (!names.empty()) {
-    const std::size_t end = std::min(names.find(' '), names.size());
-    if (names.substr(0, end) == name) return true;
-    names.remove_prefix(std::min(end + 1, names.size()));
+    if (TakeName(names) == name) return true;
   }
   return false;
+}
+
+std::map<ByteView, Marks> MarksByName() {
+  std::map<ByteView, Marks> by_name;
+  for (auto [marks, names] : kMarksOfCommands) {
+    while (!names.empty()) {
+      Marks& own = by_name[TakeName(names)];
+      for (ByteView rest = marks; !rest.empty();) own.insert(TakeName(rest));
+    }
+  }
+  return by_name;
+}
+
+std::map<ByteView, std::vector<RedisCommand>> SubcommandsByContainer() {
+  std::map<ByteView, std::vector<RedisCommand>> by_container;
+  for (auto [arity, names] : kSubcommandsByArity) {
+    while (!names.empty()) {
+      const ByteView name = TakeName(names);
+      const ByteView container = name.substr(0, name.find('|'));
+      RedisCommand& row = by_container[container].emplace_back(*FindCommand(container));
+      row.name = name;
+      row.arity = arity;
+      row.flags = 0;
+      if (arity == 2) row.first_key = 0;
+      if (name.ends_with("|help")) row.use = Use::kConnection;
+    }
+  }
+  return by_container;
 }
 
 std::vector<RedisCommand> TableOfCommands() {
@@ -103,6 +251,37 @@ const RedisCommand* FindCommand(ByteView name) {
   return at == kByName.end() ? nullptr : at->second;
 }
 
+Marks MarksOf(const RedisCommand& command) {
+  static const std::map<ByteView, Marks> kByName = MarksByName();
+  const bool is_help = command.name.ends_with("|help");
+  const ByteView family = is_help ? ByteView() : command.name.substr(0, command.name.find('|') + 1);
+  Marks marks;
+  for (const ByteView name : {command.name, family}) {
+    const auto at = kByName.find(name);
+    if (at != kByName.end()) marks.insert(at->second.begin(), at->second.end());
+  }
+  for (const auto& [mark, group] : kMarksOfGroups) {
+    if (command.group == group && (!is_help || mark.starts_with('@'))) marks.insert(mark);
+  }
+  return marks;
+}
+
+std::vector<RedisCommand> SubcommandsOf(const RedisCommand& command) {
+  static const auto kByContainer = SubcommandsByContainer();
+  const auto at = kByContainer.find(command.name);
+  return at == kByContainer.end() ? std::vector<RedisCommand>() : at->second;
+}
+
+std::optional<RedisCommand> FindCommandOrSubcommand(ByteView name) {
+  const RedisCommand* const command = FindCommand(name.substr(0, name.find('|')));
+  if (command == nullptr) return std::nullopt;
+  if (command->name.size() == name.size()) return *command;
+  for (const RedisCommand& subcommand : SubcommandsOf(*command)) {
+    if (IsWord(name, subcommand.name)) return subcommand;
+  }
+  return std::nullopt;
+}
+
 std::span<const NotOffered> CommandsNotOffered() {
   return kNotOffered;
 }
@@ -157,8 +336,10 @@ bool SuitsArity(const RedisCommand& command, std::size_t words) {
 std::string ObjectionToWords(const RedisCommand* command, Words words) {
   if (command == nullptr) {
     const auto why = WhyNotOffered(words[0]);
-    return why ? "ERR " + Upper(words[0]) + " is not offered: " + std::string(*why)
-               : UnknownCommand(words);
+    if (!why) return UnknownCommand(words);
+    // A library that probes for a command does without it only if the error begins like this.
+    return "ERR unknown command '" + words[0] + "', because " + Upper(words[0]) +
+           " is not offered: " + std::string(*why);
   }
   if (!SuitsArity(*command, words.size())) return WrongArityOf(words);
   // Each member or field becomes a request that repeats the key.

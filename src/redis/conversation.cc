@@ -1,6 +1,7 @@
 #include "redis/conversation.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "api/program.h"
@@ -371,9 +372,17 @@ bool Conversation::MayBeBlocked() const {
          calls_.front().command->Has(kBlocks);
 }
 
+// Libraries listen to a home's keyspace events without selecting its database.
 bool Conversation::ListensEverywhere() const {
-  return IsListening() && client_.database < databases_.size() &&
-         databases_[client_.database].publishes_everywhere;
+  static constexpr ByteView kOfEvents = "__key";
+  if (!IsListening()) return false;
+  if (client_.database < databases_.size() && databases_[client_.database].publishes_everywhere)
+    return true;
+  return std::ranges::any_of(std::array{Topic::kChannel, Topic::kPattern}, [&](Topic topic) {
+    const Subscriptions::Names& names = around_.subscriptions->NamesOf(topic, *client_.subscriber);
+    const auto first = names.lower_bound(kOfEvents);
+    return first != names.end() && first->starts_with(kOfEvents);
+  });
 }
 
 bool Conversation::ListensUnasked() {

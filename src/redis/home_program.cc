@@ -13,8 +13,6 @@
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kReadRepliesBytesMax = std::size_t{16} << 20;
-constexpr std::size_t kKeptRepliesBytesMax = std::size_t{8} << 20;  // A receipt has to hold these.
 constexpr Duration kTimeOfAFullRequest = std::chrono::milliseconds(20);
 constexpr std::size_t kNotedScriptBytesMax = 200;
 constexpr std::size_t kKeysOfASweep = 200;
@@ -77,7 +75,7 @@ class HomeRun {
     api::HomeUnitResult result = RunCommands(unit, run);
     slot_.Spend(run.script_budget.time());
     const std::size_t bytes = BytesOfUnitResult(result);
-    const std::size_t most = step_.writes ? kKeptRepliesBytesMax : kReadRepliesBytesMax;
+    const std::size_t most = HomeRepliesBytesMax(step_.writes);
     if (run.refusal.empty() && bytes > most) {
       run.refusal = "ERR the replies have more than " + std::to_string(most >> 20) +
                     " MiB: ask for less at once; nothing was written";
@@ -151,7 +149,7 @@ class HomeRun {
     }
     std::size_t bytes = 0;
     for (const std::vector<Bytes>& words : unit.commands) {
-      if (result.is_aborted || words.empty() || bytes > kReadRepliesBytesMax) break;
+      if (result.is_aborted || words.empty() || bytes > HomeRepliesBytesMax(false)) break;
       const auto place = static_cast<std::uint32_t>(result.replies.size());
       const RedisCommand* const command = FindCommand(words[0]);
       const bool publishes =

@@ -1,6 +1,8 @@
 #include "redis/keyspace_events.h"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "redis/command_table.h"
 #include "redis/subscriptions.h"
@@ -29,14 +31,27 @@ bool IsOfMovedKey(ByteView event) {
   return event.ends_with("_from");
 }
 
-void NotifyOfChange(types::HomeKey& key, const RedisCommand* command) {
-  const types::KeyChange change = key.TakeChange();
+bool IsOfDestination(ByteView event) {
+  return event.ends_with("_to");
+}
+
+bool IsDestination(const types::KeyChange& change) {
+  return std::ranges::any_of(change.events, IsOfDestination);
+}
+
+// A key that is replaced by a moved or copied one counts as new.
+void NotifyOfBirth(types::HomeKey& key, const types::KeyChange& change) {
+  if (change.had_expired) NotifyOf(key, kExpiredEvents, "expired");
+  if (key.Exists() && (!change.existed || IsDestination(change)))
+    NotifyOf(key, kNewKeyEvents, "new");
+}
+
+void NotifyOfChange(types::HomeKey& key, const types::KeyChange& change,
+                    const RedisCommand* command) {
   const bool exists = key.Exists();
   const char own_class = crdt::TraitsOf(change.kind).event_class;
-  if (change.had_expired) NotifyOf(key, kExpiredEvents, "expired");
-  if (exists && !change.existed) NotifyOf(key, kNewKeyEvents, "new");
   for (const ByteView event : change.events) {
-    NotifyOf(key, IsOfMovedKey(event) || event.ends_with("_to") ? kGenericEvents : own_class,
+    NotifyOf(key, IsOfMovedKey(event) || IsOfDestination(event) ? kGenericEvents : own_class,
              event);
   }
   const bool has_own_event = change.events.empty() && change.has_new_contents && command != nullptr;
@@ -51,8 +66,24 @@ void NotifyOfChange(types::HomeKey& key, const RedisCommand* command) {
 
 }  // namespace
 
+// Nothing comes between the two events of a move, because listeners pair them.
 void NoteKeyspaceEvents(types::HomeSlot& slot, const RedisCommand* command) {
-  for (types::HomeKey* const key : slot.TakeChangedKeys()) NotifyOfChange(*key, command);
+  std::vector<std::pair<types::HomeKey*, types::KeyChange>> changes;
+  for (types::HomeKey* const key : slot.TakeChangedKeys()) {
+    const types::KeyChange& change = changes.emplace_back(key, key->TakeChange()).second;
+    if (IsDestination(change)) NotifyOfBirth(*key, change);
+  }
+  for (const auto& [key, change] : changes) {
+    if (!IsDestination(change)) NotifyOfBirth(*key, change);
+    NotifyOfChange(*key, change, command);
+  }
+}
+
+void NoteEventEvenIfUnchanged(types::Slot& slot, ByteView name, ByteView event) {
+  types::HomeSlot* const home = slot.home();
+  if (home == nullptr || home->database().info().keyspace_events.empty()) return;
+  types::HomeKey& key = home->Open(name);
+  if (key.Change(types::Watch::kIgnores)) key.Note(event);
 }
 
 }  // namespace meridian::redis

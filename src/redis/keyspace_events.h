@@ -14,5 +14,7 @@ struct RedisCommand;
 // Call this after each command, and with null after a sweep. The messages become effects of the
 // open unit.
 void NoteKeyspaceEvents(types::HomeSlot& slot, const RedisCommand* command);
+// This is types::NoteEvent for a command that may have found the key as it wants it.
+void NoteEventEvenIfUnchanged(types::Slot& slot, ByteView name, ByteView event);
 
 }  // namespace meridian::redis

@@ -11,6 +11,9 @@
 namespace meridian::redis {
 namespace {
 
+// Of the facts of the process, only this one is not in the section of the server.
+constexpr ByteView kSystemMemoryField = "total_system_memory";
+
 // 40 digits, others after each start.
 std::string RunId(const Surroundings& around) {
   const std::string start = around.node + std::to_string(around.started.time_since_epoch().count());
@@ -30,6 +33,7 @@ std::string WithDecimals(double number, int decimals) {
 // Returns "1.50M", as Redis writes it.
 std::string BytesForPeople(std::uint64_t bytes) {
   static constexpr ByteView kUnits = "KMGT";
+  if (bytes < 1024) return std::to_string(bytes) + 'B';
   double number = static_cast<double>(bytes) / 1024;
   std::size_t unit = 0;
   for (; number >= 1024 && unit + 1 < kUnits.size(); ++unit) number /= 1024;
@@ -39,15 +43,20 @@ std::string BytesForPeople(std::uint64_t bytes) {
 InfoLines ServerSection(const Call& call) {
   const Surroundings& around = *call.around;
   const std::int64_t up = (call.now.monotonic - around.started) / std::chrono::seconds(1);
-  return {{"redis_version", std::string(kRedisVersion)},
-          {"redis_mode", std::string(ModeOf(around))},
-          {"server_name", "meridian"},
-          {"node", around.node},
-          {"arch_bits", "64"},
-          {"run_id", RunId(around)},
-          {"tcp_port", std::to_string(around.port)},
-          {"uptime_in_seconds", std::to_string(up)},
-          {"uptime_in_days", std::to_string(up / 86'400)}};
+  InfoLines lines = {{"redis_version", std::string(kRedisVersion)},
+                     {"redis_mode", std::string(ModeOf(around))},
+                     {"server_name", "meridian"},
+                     {"node", around.node},
+                     {"arch_bits", "64"},
+                     {"run_id", RunId(around)},
+                     {"tcp_port", std::to_string(around.port)},
+                     {"server_time_usec", std::to_string(call.now.wall.time_since_epoch().count())},
+                     {"uptime_in_seconds", std::to_string(up)},
+                     {"uptime_in_days", std::to_string(up / 86'400)}};
+  for (const auto& fact : around.process_facts) {
+    if (fact.first != kSystemMemoryField) lines.push_back(fact);
+  }
+  return lines;
 }
 
 InfoLines ClientsSection(const Call& call) {
@@ -57,7 +66,8 @@ InfoLines ClientsSection(const Call& call) {
                                                   : 0;
   InfoLines lines = {
       {"connected_clients", std::to_string(clients)},
-      {"blocked_clients", std::to_string(around.blocked_count ? around.blocked_count() : 0)}};
+      {"blocked_clients", std::to_string(around.blocked_count ? around.blocked_count() : 0)},
+      {"tracking_clients", "0"}};
   if (around.clients_max != 0) lines.emplace_back("maxclients", std::to_string(around.clients_max));
   return lines;
 }
@@ -80,16 +90,30 @@ InfoLines MemorySection(const Call& call) {
   add("used_memory", use.resident_bytes);
   add("used_memory_rss", use.resident_bytes);
   add("used_memory_peak", use.peak_resident_bytes);
+  if (use.peak_resident_bytes != 0) {
+    const double part =
+        static_cast<double>(use.resident_bytes) / static_cast<double>(use.peak_resident_bytes);
+    lines.emplace_back("used_memory_peak_perc", WithDecimals(100 * part, 2) + '%');
+  }
+  for (const auto& [name, value] : call.around->process_facts) {
+    if (name == kSystemMemoryField)
+      add(name, static_cast<std::uint64_t>(IntegerIn(value).value_or(0)));
+  }
+  lines.emplace_back("number_of_functions", "0");
+  lines.emplace_back("number_of_libraries", "0");
   lines.emplace_back("maxmemory", std::to_string(call.database.evict_above));
+  lines.emplace_back("maxmemory_human", BytesForPeople(call.database.evict_above));
   lines.emplace_back("maxmemory_policy", EvictionPolicyOf(call.database));
   return lines;
 }
 
 InfoLines PersistenceSection(const Call& call) {
   return {{"loading", call.around->WhyLoading().empty() ? "0" : "1"},
+          {"async_loading", "0"},
           {"rdb_bgsave_in_progress", "0"},
           {"aof_enabled", "0"},
-          {"aof_rewrite_in_progress", "0"}};
+          {"aof_rewrite_in_progress", "0"},
+          {"aof_rewrite_scheduled", "0"}};
 }
 
 InfoLines StatsSection(const Call& call) {
@@ -108,7 +132,10 @@ InfoLines StatsSection(const Call& call) {
 }
 
 InfoLines ReplicationSection(const Call&) {
-  return {{"role", "master"}, {"connected_slaves", "0"}};
+  return {{"role", "master"},
+          {"connected_slaves", "0"},
+          {"master_failover_state", "no-failover"},
+          {"repl_backlog_active", "0"}};
 }
 
 InfoLines CpuSection(const Call& call) {
@@ -137,6 +164,10 @@ InfoLines CommandsSection(const Call& call) {
   return lines;
 }
 
+InfoLines ModulesSection(const Call&) {
+  return {};
+}
+
 InfoLines ClusterSection(const Call& call) {
   return {{"cluster_enabled", ModeOf(*call.around) == "cluster" ? "1" : "0"}};
 }
@@ -148,10 +179,15 @@ struct InfoSection {
 };
 
 constexpr InfoSection kInfoSections[] = {
-    {"Server", ServerSection},   {"Clients", ClientsSection},
-    {"Memory", MemorySection},   {"Persistence", PersistenceSection},
-    {"Stats", StatsSection},     {"Replication", ReplicationSection},
-    {"CPU", CpuSection},         {"Commandstats", CommandsSection, false},
+    {"Server", ServerSection},
+    {"Clients", ClientsSection},
+    {"Memory", MemorySection},
+    {"Persistence", PersistenceSection},
+    {"Stats", StatsSection},
+    {"Replication", ReplicationSection},
+    {"CPU", CpuSection},
+    {"Modules", ModulesSection},
+    {"Commandstats", CommandsSection, false},
     {"Cluster", ClusterSection},
 };
 

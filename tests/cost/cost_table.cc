@@ -197,7 +197,7 @@ Cases BitmapGeoAndOtherCommands() {
       {kLinear, "GEOADD @zset< 13 38.# new#>"},
       {kConstant, "SORT_RO $zset BY nosort LIMIT 40 10"},
       {kLinear, "SORT_RO @set ALPHA BY {t}w* GET {t}v*;SORT_RO $zset ALPHA"},
-      {kConstant, "OBJECT ENCODING $str;OBJECT ENCODING $hash;WAIT 0 0"},
+      {kConstant, "OBJECT ENCODING $str;OBJECT ENCODING $hash;WAIT 0 0;WAITAOF 0 0 0"},
       {kConstant, "MEMORY USAGE $str;MEMORY USAGE $hash;MEMORY USAGE $zset"},
       {kLinear, "MEMORY USAGE $hash SAMPLES 0"},
   };

@@ -2,7 +2,8 @@
 
 A run consists of rounds. Each has new keys, and ends at its first mismatch or by comparing
 what the keys hold. Every fourth round speaks RESP3. exclusions.py lists what is never sent.
-With --home the nodes are a home, and the rounds add lists, streams and large keys.
+With --home the nodes are a home, and the rounds add lists, streams and large keys. They
+then compare keyspace events too. Before the rounds, probes.py compares what libraries ask a server.
 
 The ports of config/topologies/one-region.yaml must be free, as they are under tests/run.
 Exit status: 0 no difference, 1 a difference or a failure, 2 wrong usage.
@@ -13,6 +14,8 @@ import contextlib
 import sys
 from pathlib import Path
 
+from tests.differential import probes
+from tests.differential.events import CLASSES, Events
 from tests.differential.exclusions import AFTER_REDIS_7_0
 from tests.differential.generator import Generator
 from tests.differential.grammar import FIELD_TTL_FORMS, FIELD_TTL_NAMES, FORMS, NAMES
@@ -37,7 +40,7 @@ def never_drawn(player):
               leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
     # A flush would delete the keys of other rounds.
     drawn = NAMES | {"FLUSHDB", "FLUSHALL"} | HOME_NAMES | FIELD_TTL_NAMES
-    return sorted({name.decode().upper() for name in offered & wanted} - drawn)
+    return sorted({name.decode().upper().split("|")[0] for name in offered & wanted} - drawn)
 
 
 def is_beside_redis_7_0(player: Player) -> bool:
@@ -95,12 +98,20 @@ def main():
 
     with contextlib.ExitStack() as stack:
         topology = sample_topology("one-region-home" if told.home else "one-region")
+        topology = topology.replace("queues, databases:",
+                                    f"queues, notify_keyspace_events: {CLASSES}, databases:")
         stack.enter_context(temporary_sandbox(told.bin, topology)).await_newest_format(60)
         nodes = [Connection.to_port(port) for port in PORTS]
         player = Player(nodes, stack.enter_context(reference()), DATABASES if told.home else 1)
         if not (told.field_ttls or told.streams) and (missing := never_drawn(player)):
             print("grammar.py lacks commands that Meridian offers:", *missing)
             return 1
+        if is_beside_redis_7_0(player):
+            if found := list(probes.differences(nodes[0], player.redis, told.home)):
+                print(*found, sep="\n")
+                return 1
+            if told.home:
+                player.events = Events(PORTS[-1], Path(player.redis.link.getpeername()))
         results = []
         for number in rounds:
             results.append(play_round(player, told, number))

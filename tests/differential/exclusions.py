@@ -47,11 +47,15 @@ def watch_leaves_its_slot(step):
     return "WATCH" in names(step) and len(slots(step.keys)) > 1
 
 
-def watched_set_expires_at_once(step):
+def sets_past_deadline(command: Command) -> bool:
     past = {b"EXAT": TODAY, b"PXAT": TODAY * 1000}
-    return "WATCH" in names(step) and any(
-        command.name == "SET" and word.isdigit() and int(word) < past.get(before.upper(), 0)
-        for command in everything(step) for before, word in zip(command.words, command.words[1:]))
+    return command.name == "SET" and any(
+        word.isdigit() and int(word) < past.get(before.upper(), 0)
+        for before, word in zip(command.words, command.words[1:]))
+
+
+def watched_set_expires_at_once(step):
+    return "WATCH" in names(step) and any(map(sets_past_deadline, everything(step)))
 
 
 def listing_in_transaction(step):

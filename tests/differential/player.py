@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tests.differential.comparison import differences, for_redis, pairs, unfolded
+from tests.differential.events import Events
 from tests.differential.steps import SCANS, Command, Step, command
 from tests.harness.resp import Connection, Many, array
 from tests.harness.servers import redis_server
@@ -71,6 +72,7 @@ def scanned(connections, sent):
 
 class Player:
     def __init__(self, nodes, redis, databases=1):
+        self.events: Events | None = None
         self.nodes = nodes
         self.redis = redis
         self.databases = databases
@@ -79,6 +81,8 @@ class Player:
         """Returns the first mismatch, if there is one. Both sides are left without the keys."""
         for connection in (*self.nodes, self.redis):
             connection.call(b"HELLO", b"%d" % protocol)
+        if self.events:
+            self.events.begin_round()
         mismatch = self.first_mismatch(steps)
         for database in reversed(range(self.databases)):
             self.nodes[0].pipeline([(b"SELECT", b"%d" % database), (b"DEL", *keys)])
@@ -97,6 +101,8 @@ class Player:
             played.append(step)
             if found:
                 return Mismatch(played, *found[0])
+            if self.events and (heard := self.events.difference(step)):
+                return Mismatch(played, step.commands[-1], *heard)
         return None
 
     def exchange(self, step):

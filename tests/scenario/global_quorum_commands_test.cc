@@ -60,7 +60,8 @@ const std::vector<Bytes> kLinesThatOnlyRead = {
     "georadius_ro @a 0 0 1 m", "georadiusbymember_ro @a m 1 m",
     "geosearch @a frommember m byradius 1 m", "lcs @a @b", "lcs #a #b", "memory usage @a",
     "object encoding @a", "sort_ro @a", "wait 0 0", "httl @a fields 1 f", "hpttl @a fields 1 f",
-    "hexpiretime @a fields 1 f", "hpexpiretime @a fields 1 f", "pfcount @a", "pfcount #a #b"};
+    "hexpiretime @a fields 1 f", "hpexpiretime @a fields 1 f", "pfcount @a", "pfcount #a #b",
+    "waitaof 0 0 0"};
 // These are not about keys, or become an EVAL before they leave the connection.
 const std::set<Bytes> kCommandsWithoutARule = {
     "auth", "client", "cluster", "command", "config", "discard", "echo", "evalsha", "evalsha_ro",

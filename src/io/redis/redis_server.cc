@@ -1,7 +1,11 @@
 #include "io/redis/redis_server.h"
 
+#include <sys/utsname.h>
+#include <unistd.h>
 #include <algorithm>
+#include <filesystem>
 
+#include "api/notices.h"
 #include "base/codec.h"
 #include "io/loop/clocks.h"
 
@@ -60,6 +64,36 @@ void AddSteering(RedisShared& shared, Surroundings& around) {
   };
 }
 
+std::vector<std::pair<std::string, std::string>> FactsOfProcess() {
+  utsname system{};
+  ::uname(&system);
+  std::error_code unknown;
+  return {
+      {"os", std::string(system.sysname) + ' ' + system.release + ' ' + system.machine},
+      {"multiplexing_api", "epoll"},
+      {"process_id", std::to_string(::getpid())},
+      {"executable", std::filesystem::read_symlink("/proc/self/exe", unknown).string()},
+      {"total_system_memory", std::to_string(::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE))}};
+}
+
+// Subscriptions stay for long, so in the budget of replies they would slow every pipeline down.
+Subscriptions::Memory MemoryOfSubscriptions(RedisShared& shared) {
+  return {[&shared](std::size_t more) {
+            return shared.backlogs.used() + more <= shared.options.all_backlogs_bytes_max;
+          },
+          [&shared, share = std::make_shared<SharedByteBudget::Share>()](std::size_t all) {
+            *share = {};
+            *share = shared.backlogs.Charge(all);
+          }};
+}
+
+// Sentinel's switches are no broadcasts, so whoever hears only those has lost nothing.
+void CloseIfSubscribed(RedisSession& session) {
+  const Client& client = session.client();
+  const std::size_t switches = session.HearsSwitches() ? 1 : 0;
+  if (client.channels + client.patterns + client.shard_channels > switches) session.Close();
+}
+
 Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, Instant started) {
   RedisShared& shared = *loop.shared;
   Surroundings around;
@@ -68,6 +102,7 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
   around.scripts = &shared.scripts;
   around.subscriptions = &loop.subscriptions;
   around.node = shared.options.node;
+  around.process_facts = FactsOfProcess();
   around.started = started;
   around.activity = &loop.activity;
   around.clients_max = shared.options.connections_max;
@@ -118,6 +153,7 @@ RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, ServeExch
   const WeakRedisLoops all(server_.loops().begin(), server_.loops().end());
   for (const auto& loop : server_.loops()) {
     loop->around = SurroundingsOf(*loop, databases, started);
+    loop->subscriptions.Use(MemoryOfSubscriptions(*shared_));
     loop->around.disconnect = std::bind_front(DisconnectEverywhere, std::cref(*loop), all);
   }
 }
@@ -195,6 +231,7 @@ void RedisServer::TellOfSwitch(const std::string& message) {
 
 void RedisServer::OnNotice(const Notice& notice) {
   if (notice.body == api::kMissedNotice) return ForEachSession(&RedisSession::OnMissedMessages);
+  if (notice.body == api::kLostNotice) return ForEachSession(CloseIfSubscribed);
   if (const auto place = shared_->places.AnswerTo(notice.body)) {
     return AnswerNotice(serve_, notice.id, *place);
   }
@@ -204,9 +241,9 @@ void RedisServer::OnNotice(const Notice& notice) {
       Poll{serve_, notice.id, std::move(*question), server_.loops().size(), {}});
   for (const auto& loop : server_.loops()) {
     asio::dispatch(loop->context, [loop, poll, &home = home_] {
-      asio::dispatch(home, [poll, finding = Find(loop->subscriptions, poll->question)] {
-        poll->Add(finding);
-      });
+      Finding found = Find(loop->subscriptions, poll->question);
+      if (poll->notice == api::kUnansweredNotice) return;
+      asio::dispatch(home, [poll, finding = std::move(found)] { poll->Add(finding); });
     });
   }
 }

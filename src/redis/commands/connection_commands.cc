@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "redis/client_list.h"
+#include "redis/command_description.h"
 #include "redis/command_table.h"
 #include "redis/server_facts.h"
 #include "redis/subscriptions.h"
@@ -251,6 +252,7 @@ constexpr Subcommand kOfClient[] = {
 };
 
 void AboutClient(Call& call) {
+  if (AsksForHelp(call.words)) return ReplyWithSubcommands(*call.command, call.reply);
   const auto* const found = std::ranges::find_if(
       kOfClient, [&](const Subcommand& each) { return IsWord(call.words[1], each.name); });
   if (found == std::end(kOfClient)) {

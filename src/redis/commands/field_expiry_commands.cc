@@ -6,6 +6,7 @@
 
 #include "redis/command_table.h"
 #include "redis/expiry.h"
+#include "redis/keyspace_events.h"
 #include "types/key_view.h"
 #include "types/keys/hash_key.h"
 
@@ -72,6 +73,10 @@ std::int64_t ExpireField(types::Hash& hash, const Bytes& name, const Expiry& exp
   return kTtlIsChanged;
 }
 
+ByteView EventOfFieldExpiry(const Expiry& expiry) {
+  return expiry.HasPassed() ? "hdel" : expiry.in_ms ? "hexpire" : "hpersist";
+}
+
 template <ExpiryUnit kUnit>
 void ExpireFields(Words words, Slot& slot, Reply& reply) {
   std::optional<types::Hash> hash = types::Hash::Open(slot, words[1]);
@@ -82,8 +87,14 @@ void ExpireFields(Words words, Slot& slot, Reply& reply) {
   const std::optional<Words> names = FieldsAt(words, rule ? 4 : 3, 1, reply);
   if (!names) return;
   reply.Array(names->size());
-  for (const Bytes& name : *names)
-    reply.Integer(ExpireField(*hash, name, expiry, rule.value_or(EndRule::kAlways), slot.now_ms()));
+  bool has_event = false;
+  for (const Bytes& name : *names) {
+    const std::int64_t done =
+        ExpireField(*hash, name, expiry, rule.value_or(EndRule::kAlways), slot.now_ms());
+    has_event |= done >= kTtlIsChanged;
+    reply.Integer(done);
+  }
+  if (has_event) NoteEventEvenIfUnchanged(slot, words[1], EventOfFieldExpiry(expiry));
 }
 
 // Serves "COMMAND key FIELDS 2 a b" with the number that `number_of` returns for each field.
@@ -145,9 +156,13 @@ void GetAndExpireFields(Words words, Slot& slot, Reply& reply) {
   if (!names) return;
   const Expiry expiry = unit ? FieldExpiryOf(words, 3, *unit, slot.now_ms()) : Expiry{};
   if (!expiry.error.empty()) return reply.Error(expiry.error);
+  const EndRule rule = persists ? EndRule::kIfSome : EndRule::kAlways;
+  bool has_event = false;
   ReplyWithFields(*hash, *names, slot, reply, [&](const Bytes& name) {
-    if (unit || persists) ExpireField(*hash, name, expiry, EndRule::kAlways, slot.now_ms());
+    if (unit || persists)
+      has_event |= ExpireField(*hash, name, expiry, rule, slot.now_ms()) >= kTtlIsChanged;
   });
+  if (has_event) NoteEventEvenIfUnchanged(slot, words[1], EventOfFieldExpiry(expiry));
 }
 
 struct SetFieldsOptions {
@@ -197,6 +212,8 @@ void SetAndExpireFields(Words words, Slot& slot, Reply& reply) {
                    : void(hash->Set(name, (*pairs)[i + 1], expiry.TtlMs()));
     }
   }
+  types::NoteEvent(slot, words[1], "hset");
+  if (expiry.in_ms) types::NoteEvent(slot, words[1], EventOfFieldExpiry(expiry));
   reply.Flag(true);
 }
 

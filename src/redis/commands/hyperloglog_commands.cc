@@ -1,6 +1,7 @@
 // PFADD, PFCOUNT and PFMERGE.
 
 #include "redis/command_table.h"
+#include "redis/keyspace_events.h"
 #include "types/keys/hyperloglog_key.h"
 
 namespace meridian::redis {
@@ -32,7 +33,9 @@ void CountSketches(Words words, Slot& slot, Reply& reply) {
 
 void MergeSketches(Words words, Slot& slot, Reply& reply) {
   const auto failure = HyperLogLog::Merge(slot, words.subspan(1));
-  failure ? ReplyWithFailure(reply, *failure) : reply.Ok();
+  if (failure) return ReplyWithFailure(reply, *failure);
+  NoteEventEvenIfUnchanged(slot, words[1], "pfadd");
+  reply.Ok();
 }
 
 constexpr ByteView kUnionOfRegions = "see HyperLogLogs";

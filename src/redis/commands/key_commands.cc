@@ -15,7 +15,10 @@ constexpr std::int64_t kNoEnd = -1;
 
 void DeleteKeys(Words words, Slot& slot, Reply& reply) {
   std::uint64_t deleted = 0;
-  for (const ByteView key : types::Distinct<ByteView>({words.begin() + 1, words.end()})) {
+  std::vector<ByteView> keys(words.begin() + 1, words.end());
+  // A home's events follow the order of the words.
+  if (slot.home() == nullptr) keys = types::Distinct(std::move(keys));
+  for (const ByteView key : keys) {
     if (types::AnyKey(slot, key).Delete()) ++deleted;
   }
   reply.Count(deleted);

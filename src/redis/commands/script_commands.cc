@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "redis/command_description.h"
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
 #include "redis/lua/lua_script.h"
@@ -100,10 +101,11 @@ class ScriptCalls {
     return reply;
   }
 
-  // The message leaves after the commit, so nobody has received it yet.
+  // The message leaves after the commit, so its receivers cannot be counted. Scripts stop
+  // publishing when they are told of none, so they are told of one.
   Bytes Publish(const RedisCommand& command, Words words) {
     const ByteView why = HoldMessage(*run_, command, words);
-    return why.empty() ? ":0\r\n" : Refuse(why);
+    return why.empty() ? ":1\r\n" : Refuse(why);
   }
 
   ProgramRun* run_;
@@ -137,13 +139,29 @@ void Evaluate(Call& call) {
   why.empty() ? RunAsOneStep(call) : call.Fail(why);
 }
 
+void LoadScript(Call& call, ScriptCache& scripts) {
+  if (call.words.size() != 3)
+    return call.Fail("ERR wrong number of arguments for 'script|load' command");
+  const Bytes& script = call.words[2];
+  if (const Bytes why = ShebangOf(script).error; !why.empty()) return call.Fail(why);
+  if (!scripts.Has(Sha1Of(script))) {
+    if (const std::optional<Bytes> why = CompileErrorOf(script)) return call.Fail(*why);
+  }
+  call.reply.Text(scripts.Add(script, IsReadOnly(*call.client)));
+}
+
 void AboutScripts(Call& call) {
+  if (AsksForHelp(call.words)) return ReplyWithSubcommands(*call.command, call.reply);
   ScriptCache none;
   ScriptCache& scripts = call.around->scripts != nullptr ? *call.around->scripts : none;
   const Bytes what = Lower(call.words[1]);
   if (call.words.back().size() > Script::kBytesMax) return call.Fail(kLongScript);
-  if (what == "load" && call.words.size() == 3)
-    return call.reply.Text(scripts.Add(call.words[2], IsReadOnly(*call.client)));
+  if (what == "load") return LoadScript(call, scripts);
+  if (what == "debug") {
+    const bool is_off = call.words.size() == 3 && IsWord(call.words[2], "no");
+    return is_off ? call.reply.Ok()
+                  : call.Fail("ERR SCRIPT DEBUG takes only NO: there is no debugger");
+  }
   if (what == "kill") return call.Fail("NOTBUSY No scripts in execution right now.");
   if (what == "flush") {
     if (IsReadOnly(*call.client)) return call.Fail("NOPERM SCRIPT FLUSH needs the write role");
@@ -151,7 +169,7 @@ void AboutScripts(Call& call) {
     return call.reply.Ok();
   }
   if (what != "exists")
-    return call.Fail("ERR SCRIPT takes LOAD and a script, EXISTS, FLUSH or KILL");
+    return call.Fail("ERR unknown subcommand '" + call.words[1] + "'. Try SCRIPT HELP.");
   call.reply.Array(call.words.size() - 2);
   for (const Bytes& sha : std::span(call.words).subspan(2))
     call.reply.Integer(scripts.Has(sha) ? 1 : 0);
@@ -170,8 +188,7 @@ constexpr RedisCommand kScriptCommands[] = {
      "Executes a read-only Lua script by its SHA1.", kScripted, kScript | kByDigest | kUnsequenced},
     {"script", -2, Use::kConnection, 0, 0, 0, AboutScripts, "scripting",
      "A container for Lua script commands.",
-     "LOAD, EXISTS and FLUSH, of the node that is asked; a script is compiled when it is run",
-     kScript},
+     "each node has its own scripts; KILL finds none running; DEBUG takes only NO", kScript},
 };
 
 }  // namespace

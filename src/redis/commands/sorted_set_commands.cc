@@ -9,6 +9,7 @@
 #include "redis/command_table.h"
 #include "redis/jobs/scans.h"
 #include "redis/score_range.h"
+#include "types/home/home_slot.h"
 
 namespace meridian::redis {
 namespace {
@@ -111,6 +112,7 @@ void AddScored(Words words, Slot& slot, Reply& reply) {
   if (!set) return reply.Error(kWrongType);
   (flags.increments ? IncreaseScore : SetScores)(words.subspan(flags.first_pair), flags, *set,
                                                  reply);
+  if (flags.increments) types::NoteEvent(slot, words[1], "zincr");
 }
 
 template <bool kIsList>

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "redis/command_table.h"
+#include "redis/home_program.h"
 #include "types/keys/stream_key.h"
 
 namespace meridian::redis {
@@ -435,14 +436,83 @@ std::optional<StreamId> ReadPositionIn(const StreamRead& read, std::size_t place
   return id ? id : RefuseWith(reply, kNoStreamId);
 }
 
-// The consumer's own pending entries are delivered again.
-void ReplyWithHistory(const StreamRead& read, StreamId after, Slot& slot, Stream& stream,
-                      StreamGroup& group, Reply& reply) {
+// Keeps a read without COUNT within the limits of a home, because a reader that is refused would
+// never catch up. A script or transaction may rely on getting everything, so it is refused instead.
+class StreamReadRoom {
+ public:
+  StreamReadRoom(const StreamRead& read, types::HomeSlot& slot)
+      : read_(read), slot_(slot), is_bounded_(read.count == UINT64_MAX && slot.may_block()) {
+    for (const Bytes& key : read.keys) replied_ += key.size() + kFrameOfAStream;
+  }
+
+  bool is_full() const { return is_full_; }
+  std::uint64_t PendingMax() const {
+    const std::size_t left = kWork - std::min(kWork, slot_.rows().work());
+    return is_bounded_ ? 1 + left / WorkOfADelivery() : read_.count;
+  }
+
+  // Returns whether an entry with these fields fits, beside so much work that is still to be done.
+  bool Take(StreamId id, const std::vector<Bytes>& fields, bool is_pending, std::size_t work) {
+    const auto framed = [](std::size_t number) { return std::to_string(number).size() + 3; };
+    const auto text = [&](const Bytes& word) { return framed(word.size()) + word.size() + 2; };
+    replied_ += framed(2) + text(id.Text()) + framed(fields.size()) + (fields.empty() ? 1 : 0);
+    for (const Bytes& field : fields) replied_ += text(field);
+    if (is_pending) written_ += kBytesOfAPendingEntry + read_.consumer.size();
+    const bool fits = replied_ <= HomeRepliesBytesMax(slot_.database().unit().may_write) &&
+                      written_ <= kWrittenBytes && slot_.rows().work() + work <= kWork;
+    is_full_ |= std::exchange(has_any_, true) && is_bounded_ && !fits;
+    return !is_full_;
+  }
+
+  // Returns how many entries of the stream are to be read after this id.
+  std::uint64_t CountAfter(StreamId after, ByteView key, Stream& stream) {
+    if (!is_bounded_ || after >= stream.head().last_id) return read_.count;
+    const bool is_pending = read_.group && !read_.needs_no_ack;
+    const std::size_t work = is_pending ? WorkOfADelivery() : 1;
+    types::Tree& entries = slot_.Open(key).entries();
+    std::uint64_t count = 0;
+    const auto take = [&](std::uint64_t, const types::TreeEntry& stored) {
+      const StreamEntry entry{StreamId::AtEndOf(stored.name), stored.value};
+      if (Take(entry.id, stream.FieldsOf(entry), is_pending, (count + 1) * work)) ++count;
+      return !is_full_;
+    };
+    entries.Visit(entries.RankOf(StreamRange::After(after).first.Name()), entries.size(),
+                  Direction::kForward, take);
+    // If the visit has ended at pages that are on disk, asking for more has them fetched together.
+    return is_full_ ? count : 2 * count;
+  }
+
+ private:
+  // The rest of these two limits is for saving the pages.
+  static constexpr std::size_t kWork = types::HomeRows::kWorkMax / 10 * 9;
+  static constexpr std::size_t kWrittenBytes = types::HomeRows::kWrittenBytesMax / 10 * 9;
+  static constexpr std::size_t kFrameOfAStream = 40;
+  static constexpr std::size_t kBytesOfAPendingEntry = 88;
+
+  // The entry is read, sought among the pending ones, and stored there with its consumer's name.
+  std::size_t WorkOfADelivery() const { return 3 + read_.consumer.size() / 32; }
+
+  const StreamRead& read_;
+  types::HomeSlot& slot_;
+  const bool is_bounded_;
+  std::size_t replied_ = 0;
+  std::size_t written_ = 0;
+  bool has_any_ = false;
+  bool is_full_ = false;
+};
+
+// The consumer's own pending entries are delivered again. Returns how many it has replied with.
+std::size_t ReplyWithHistory(const StreamRead& read, StreamId after, Slot& slot, Stream& stream,
+                             StreamGroup& group, StreamReadRoom& room, Reply& reply) {
   const types::StreamConsumer consumer = group.Meet(read.consumer);
-  auto history = group.Pending({StreamRange::After(after), read.count, &consumer});
-  reply.Array(history.size());
-  for (types::PendingEntry& pending : history) {
-    if (const std::optional<StreamEntry> entry = stream.Find(pending.id)) {
+  std::size_t count = 0;
+  for (PendingEntry& pending :
+       group.Pending({StreamRange::After(after), room.PendingMax(), &consumer})) {
+    const std::optional<StreamEntry> entry = stream.Find(pending.id);
+    if (!room.Take(pending.id, entry ? stream.FieldsOf(*entry) : std::vector<Bytes>(), true, 0))
+      break;
+    ++count;
+    if (entry) {
       ReplyWithEntry(slot, stream, *entry, reply);
       pending.delivered_ms = slot.now_ms();
       ++pending.deliveries;
@@ -453,26 +523,40 @@ void ReplyWithHistory(const StreamRead& read, StreamId after, Slot& slot, Stream
       reply.NullArray();
     }
   }
+  return count;
 }
 
 // Returns whether the stream has a part in the reply.
-bool ReadOneStream(const StreamRead& read, ByteView key, StreamId after, Slot& slot, Reply& reply) {
+bool ReadOneStream(const StreamRead& read, ByteView key, StreamId after, Slot& slot,
+                   StreamReadRoom& room, Reply& reply) {
   std::optional<Stream> stream = Stream::Open(slot, key);
   auto group = stream && read.group ? StreamGroup::Open(*stream, *read.group) : std::nullopt;
   if (!stream) return false;
-  const bool is_history = group && after != kHighestStreamId;
-  const std::vector<StreamEntry> entries = stream->Read(
-      StreamRange::After(group ? group->position().last_id : after), is_history ? 0 : read.count);
+  const auto begin_part = [&] {
+    if (reply.resp() == Resp::k2) reply.Array(2);
+    reply.Text(key);
+  };
+  if (group && after != kHighestStreamId) {
+    Reply history(reply.resp());
+    const std::size_t count = ReplyWithHistory(read, after, slot, *stream, *group, room, history);
+    // An empty part would say that nothing is pending.
+    if ((count == 0 && room.is_full()) || !slot.MayReturn(reply.size())) return false;
+    begin_part();
+    reply.Array(count);
+    reply.Append(history.bytes());
+    return true;
+  }
+  if (group) after = group->position().last_id;
+  const std::vector<StreamEntry> entries =
+      stream->Read(StreamRange::After(after), room.CountAfter(after, key, *stream));
   // A reader that only goes on waiting writes nothing.
-  if (group && !is_history && (!entries.empty() || !slot.home()->has_waited())) {
+  if (group && (!entries.empty() || !slot.home()->has_waited())) {
     const types::StreamConsumer consumer = group->Meet(read.consumer);
     if (!entries.empty()) group->Deliver(entries, read.needs_no_ack ? nullptr : &consumer);
   }
-  if (entries.empty() && !is_history) return false;
-  if (reply.resp() == Resp::k2) reply.Array(2);
-  reply.Text(key);
-  is_history ? ReplyWithHistory(read, after, slot, *stream, *group, reply)
-             : ReplyWithEntries(slot, *stream, entries, reply);
+  if (entries.empty()) return false;
+  begin_part();
+  ReplyWithEntries(slot, *stream, entries, reply);
   return true;
 }
 
@@ -486,10 +570,11 @@ void ReadStreams(Words words, Slot& slot, Reply& reply) {
     if (!position) return;
     positions.push_back(*position);
   }
+  StreamReadRoom room(*read, *slot.home());
   Reply parts(reply.resp());
   std::size_t count = 0;
-  for (std::size_t i = 0; i < positions.size() && !slot.IsSpoiled(); ++i) {
-    if (ReadOneStream(*read, read->keys[i], positions[i], slot, parts)) ++count;
+  for (std::size_t i = 0; i < positions.size() && !slot.IsSpoiled() && !room.is_full(); ++i) {
+    if (ReadOneStream(*read, read->keys[i], positions[i], slot, room, parts)) ++count;
   }
   if (count != 0) {
     reply.resp() == Resp::k3 ? reply.Map(count) : reply.Array(count);

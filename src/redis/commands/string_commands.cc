@@ -5,6 +5,7 @@
 
 #include "redis/command_table.h"
 #include "redis/string_options.h"
+#include "types/home/home_slot.h"
 #include "types/keys/any_key.h"
 #include "types/keys/string_key.h"
 
@@ -80,6 +81,10 @@ void SetWithOptions(ByteView name, ByteView value, const StringOptions& options,
   } else {
     String::Set(slot, name, value,
                 options.expiry.keeps ? key.State().expires_in_ms : options.expiry.TtlMs());
+    // A deadline has its event even if the key had the same one before.
+    if (types::HomeSlot* const home = slot.home(); home != nullptr && options.expiry.in_ms)
+      home->Open(name).Expire(types::Kind::kRegister, options.expiry.TtlMs(),
+                              types::EndRule::kAlways);
   }
 }
 
@@ -98,8 +103,15 @@ void SetExpiring(Words words, Slot& slot, Reply& reply) {
   SetWithOptions(words[1], words[3], options, slot, reply);
 }
 
-// Of a key that is named twice the last value counts.
+// Of a key that is named twice the last value counts. A home has an event for each pair.
 void SetPairs(Words words, Slot& slot) {
+  if (slot.home() != nullptr) {
+    for (std::size_t i = 1; i < words.size(); i += 2) {
+      String::Set(slot, words[i], words[i + 1], 0);
+      types::NoteEvent(slot, words[i], "set");
+    }
+    return;
+  }
   std::map<ByteView, ByteView> values;
   for (std::size_t i = 1; i < words.size(); i += 2) values[words[i]] = words[i + 1];
   for (const auto& [key, value] : values) String::Set(slot, key, value, 0);

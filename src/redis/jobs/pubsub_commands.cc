@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/codec.h"
+#include "redis/command_description.h"
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
 #include "redis/subscriptions.h"
@@ -16,7 +17,10 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kNameBytesMax = 1024;
-constexpr std::size_t kNamesMax = 4096;  // of one client and kind
+// These three are for each client. Patterns are fewer, because each message is matched with all.
+constexpr std::size_t kChannelsMax = 100'000;
+constexpr std::size_t kPatternsMax = 4096;
+constexpr std::size_t kSubscribedBytesAlwaysGranted = std::size_t{64} << 10;
 constexpr ByteView kNobodyListens = "ERR messages are not passed on here";
 
 // What clients of each kind are told, in "subscribe" and "unsubscribe".
@@ -66,9 +70,23 @@ void SubscribeTo(Call& call, Topic topic) {
   if (std::ranges::any_of(names, [](const Bytes& name) { return name.size() > kNameBytesMax; })) {
     return call.reply.Error("ERR the name of a channel has at most 1024 bytes");
   }
-  if (all.NamesOf(topic, who).size() + names.size() > kNamesMax) {
+  const Subscriptions::Names& own = all.NamesOf(topic, who);
+  std::size_t count = own.size();
+  std::size_t bytes = 0;
+  for (const ByteView name : std::set<ByteView>(names.begin(), names.end())) {
+    if (own.contains(name)) continue;
+    ++count;
+    bytes += Subscriptions::BytesOf(name);
+  }
+  if (count > (topic == Topic::kPattern ? kPatternsMax : kChannelsMax)) {
     return call.reply.Error(
-        "ERR a client can subscribe to at most 4096 channels, and as many patterns");
+        "ERR a client can subscribe to at most 100,000 channels and 4,096 patterns");
+  }
+  const bool is_small = bytes == 0 || all.BytesOf(who) + bytes <= kSubscribedBytesAlwaysGranted;
+  if (!is_small && !all.HasRoomFor(bytes)) {
+    return call.reply.Error(
+        "ERR this node has no memory for more subscriptions; raise its --memory, or use more "
+        "nodes");
   }
   for (const Bytes& name : names) {
     all.Add(topic, name, who);
@@ -152,6 +170,7 @@ void AboutPubSub(Call& call) {
   if (IsWord(what, "channels") && words <= 3) return ListTopics(call, Topic::kChannel, false);
   if (IsWord(what, "shardchannels") && words <= 3) return ListTopics(call, Topic::kShard, false);
   if (IsWord(what, "numpat") && words == 2) return ListTopics(call, Topic::kPattern, true);
+  if (AsksForHelp(call.words)) return ReplyWithSubcommands(*call.command, call.reply);
   if (IsWord(what, "numsub")) return CountListeners(call, Topic::kChannel);
   if (IsWord(what, "shardnumsub")) return CountListeners(call, Topic::kShard);
   call.reply.Error("ERR unknown subcommand or wrong number of arguments for '" + what +

@@ -169,7 +169,7 @@ void PushCompiled(lua_State* lua, ByteView text, const char* name) {
   lua_gc(lua, LUA_GCSTOP, 0);
   thread_local CompiledScripts compiled;
   if (compiled.Load(lua, text, name) != 0) {
-    luaL_error(lua, "Error compiling script: %s", lua_tostring(lua, -1));
+    luaL_error(lua, "Error compiling script (new function): %s", lua_tostring(lua, -1));
   }
   lua_gc(lua, LUA_GCRESTART, 0);
 }

@@ -144,7 +144,24 @@ int NoteErrorPlace(lua_State* lua) {
   return 1;
 }
 
+// The line break stays, so that errors name the right line.
+ByteView WithoutShebang(ByteView text) {
+  return text.substr(text.starts_with("#!") ? text.find('\n') : 0);
+}
+
 }  // namespace
+
+// This takes the same precautions as PushCompiled.
+std::optional<Bytes> CompileErrorOf(ByteView text) {
+  const ByteView source = WithoutShebang(text);
+  if (source.starts_with(LUA_SIGNATURE[0])) return "ERR a script must be source text, not bytecode";
+  ScriptBudget budget;
+  return LuaSandbox(budget, StoppedClock).Run([&](lua_State* lua) {
+    lua_gc(lua, LUA_GCSTOP, 0);
+    if (luaL_loadbuffer(lua, source.data(), source.size(), "@user_script") != 0)
+      luaL_error(lua, "Error compiling script (new function): %s", lua_tostring(lua, -1));
+  });
+}
 
 ScriptOutcome RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply) {
   LuaSandbox sandbox(budget, clock);
@@ -157,8 +174,7 @@ ScriptOutcome RunScript(Script script, CpuClock clock, ScriptBudget& budget, Rep
     OfferLibraries(lua);
     lua_pushlightuserdata(lua, &error_place);
     lua_pushcclosure(lua, NoteErrorPlace, 1);
-    const std::size_t shebang_bytes = script.text.starts_with("#!") ? script.text.find('\n') : 0;
-    PushCompiled(lua, script.text.substr(shebang_bytes), "@user_script");
+    PushCompiled(lua, WithoutShebang(script.text), "@user_script");
     if (lua_pcall(lua, 0, 1, -2) != 0) lua_error(lua);
     ReplyWithTop(lua, script.resp, result);
   });

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -31,5 +32,7 @@ struct ScriptOutcome {
 
 // Replies with its result or its error. Its work is added to `budget`.
 ScriptOutcome RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply);
+// Returns the error of a text that does not compile. It runs nothing, and keeps nothing.
+std::optional<Bytes> CompileErrorOf(ByteView text);
 
 }  // namespace meridian::redis

@@ -213,9 +213,9 @@ void HomeKey::Replace(ByteView value, std::uint64_t ttl_ms) {
 bool HomeKey::Expire(Kind kind, std::uint64_t ttl_ms, EndRule rule) {
   const crdt::NewEnd end{DeadlineAfter(database_.now_ms(), ttl_ms), rule};
   if (!Shows(kind) || !end.Follows(deadline_ms_) || !Change()) return false;
+  if (change_ && (deadline_ms_ != 0 || end.expires_ms != 0)) change_->has_new_deadline = true;
   deadline_ms_ = end.expires_ms;
   has_new_deadline_ = true;
-  if (change_) change_->has_new_deadline = true;
   return true;
 }
 
@@ -284,6 +284,7 @@ void HomeKey::Sweep() {
     for (const Bytes& field : fields) RemoveEntry(field);
     SetContentsChanged();
     Note("hexpired");
+    if (change_) change_->existed = true;  // Listeners have not heard of its end yet.
   }
   has_new_deadline_ = true;
 }

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "api/notices.h"
 #include "support/local_node.h"
 
 namespace meridian::node {
@@ -97,6 +98,53 @@ TEST_F(BroadcastsTest, WithoutAnybodyToTellItIsDoneAtOnce) {
   broadcasts.Start(alone.replica.actor());
   broadcasts.Begin(local::At(0), {1}, {"news"});
   EXPECT_TRUE(Answered(alone.End())->empty());
+}
+
+std::vector<Bytes> NoticeBodiesIn(const Output& output) {
+  std::vector<Bytes> bodies;
+  bodies.reserve(output.notices.size());
+  for (const Notice& notice : output.notices) bodies.push_back(notice.body);
+  return bodies;
+}
+
+TEST_F(BroadcastsTest, AServerThatLagsTooFarIsToldOfTheLoss) {
+  for (int i = 0; i < 70'000; ++i)
+    broadcasts_.OnNotify(local::At(0), local::NodeOf(2), {0, "event"});
+  const std::vector<Bytes> told = NoticeBodiesIn(node_.End());
+  EXPECT_GT(told.size(), 65'536U);
+  EXPECT_EQ(std::ranges::find(told, api::kLostNotice), told.end() - 1);
+  broadcasts_.Tick(local::At(1100));
+  broadcasts_.OnNotify(local::At(1100), local::NodeOf(2), {0, "later"});
+  EXPECT_THAT(NoticeBodiesIn(node_.End()), ElementsAre(api::kLostNotice, "later"));
+}
+
+TEST_F(BroadcastsTest, APeerNoticesThatItHasMissedTheLastMessage) {
+  local::LocalNode other(2, {}, WithRedis());
+  Broadcasts peer(other.ring, other.turn, other.liveness);
+  topology::View view = topology::FirstView(WithRedis(), {}, kNewestFormat);
+  ++view.number;
+  node_.ring.Adopt(view);
+  other.ring.Adopt(view);
+  const auto heard_at = [&](std::int64_t ms) {
+    broadcasts_.Tick(local::At(ms));
+    const Output output = node_.End();
+    for (const auto& sent : local::SentOf<local::Notify>(output)) {
+      if (sent.to == local::NodeOf(2)) peer.OnNotify(local::At(ms), local::NodeOf(1), sent.message);
+    }
+    for (const auto& sent : local::SentOf<local::Publication>(output)) {
+      if (sent.to == local::NodeOf(2)) peer.OnPublication(local::At(ms), sent.message);
+    }
+    return NoticeBodiesIn(other.End());
+  };
+  broadcasts_.Begin(local::At(0), {1}, {"news"});
+  broadcasts_.Announce(local::At(0), local::kHome, "event");
+  EXPECT_THAT(heard_at(1000), ElementsAre("news", "event"));
+  node_.liveness.Set({2}, local::PeerState::kDown);
+  broadcasts_.Announce(local::At(1000), local::kHome, "unheard");
+  EXPECT_THAT(heard_at(2000), ElementsAre());
+  node_.liveness.Set({2}, local::PeerState::kAlive);
+  EXPECT_THAT(heard_at(3000), ElementsAre(api::kLostNotice));
+  EXPECT_THAT(heard_at(4000), ElementsAre());
 }
 
 }  // namespace

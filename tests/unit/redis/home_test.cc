@@ -427,9 +427,15 @@ TEST_F(HomeTest, KeyspaceEventsAreThoseOfRedis) {
               ElementsAre("new a", "set a", "expire a", "incrby a", "expired a"));
   EXPECT_THAT(
       events_of("RPUSH l 1\r\nRENAME l m\r\nLPOP m"),
-      ElementsAre("new l", "rpush l", "rename_from l", "new m", "rename_to m", "lpop m", "del m"));
+      ElementsAre("new l", "rpush l", "new m", "rename_from l", "rename_to m", "lpop m", "del m"));
   EXPECT_THAT(events_of("HMSET h f 1\r\nHDEL h g\r\nUNLINK h"),
               ElementsAre("new h", "hset h", "del h"));
+  EXPECT_THAT(
+      events_of("HSETEX h EX 9 FIELDS 3 a 1 b 2 c 3\r\nHGETEX h PERSIST FIELDS 1 a\r\n"
+                "HGETEX h PERSIST FIELDS 1 a\r\nHGETDEL h FIELDS 1 a\r\nHEXPIRE h 0 FIELDS 1 b"),
+      ElementsAre("new h", "hset h", "hexpire h", "hpersist h", "hdel h", "hdel h"));
+  EXPECT_THAT(events_of("HGETEX h EX 1 FIELDS 1 c", seconds(2)),
+              ElementsAre("hexpire h", "hexpired h", "del h"));
   EXPECT_THAT(events_of("EVAL \"redis.call('set', 'k', 1) redis.call('subscribe', 'c')\" 0"),
               ElementsAre());
   EXPECT_EQ(Say("CONFIG SET notify-keyspace-events Egx"), kOk);

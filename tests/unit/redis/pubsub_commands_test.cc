@@ -85,5 +85,34 @@ TEST_F(RedisPubSubTest, ATokenForSomeNamespacesHearsNothing) {
   EXPECT_TRUE(conversation->ListensUnasked());
 }
 
+TEST_F(RedisPubSubTest, AClientHasAHundredThousandChannels) {
+  for (int i = 1; i < 100'000; ++i) subscriptions.Add(Topic::kChannel, std::to_string(i), self);
+  EXPECT_THAT(Say("SUBSCRIBE last last 1"), testing::EndsWith(Number(100'000)));
+  EXPECT_THAT(Say("SUBSCRIBE more"), testing::HasSubstr("at most 100,000 channels"));
+}
+
+TEST_F(RedisPubSubTest, SubscriptionsCountAgainstTheirBudget) {
+  std::size_t held = 0;
+  subscriptions.Use({[](std::size_t) { return false; }, [&](std::size_t all) { held = all; }});
+  Say("SUBSCRIBE news news");
+  EXPECT_EQ(held, Subscriptions::BytesOf("news"));
+  Bytes many = "SUBSCRIBE";
+  for (int i = 0; i < 1000; ++i) many.append(" ").append(std::to_string(i));
+  EXPECT_THAT(Say(many), testing::HasSubstr("--memory"));
+  Say("RESET");
+  EXPECT_EQ(held, 0U);
+}
+
+TEST_F(RedisPubSubTest, KeyspaceEventsComeFromOtherRegionsInAnyDatabase) {
+  Say("SUBSCRIBE news");
+  EXPECT_FALSE(conversation->ListensEverywhere());
+  Say("PSUBSCRIBE __keyevent@*");
+  EXPECT_TRUE(conversation->ListensEverywhere());
+}
+
+TEST_F(RedisPubSubTest, AScriptIsToldOfAReceiver) {
+  EXPECT_EQ(Say("EVAL \"return redis.call('publish', 'news', 1)\" 1 k"), Number(1));
+}
+
 }  // namespace
 }  // namespace meridian::redis

@@ -183,6 +183,19 @@ TEST_F(StreamTest, TooMuchIsRefusedAndNothingIsWritten) {
   EXPECT_EQ(Ask("XPENDING s g"), ":0 nil nil nil");
 }
 
+TEST_F(StreamTest, AReaderWithoutACountGetsAsManyEntriesAsFit) {
+  for (int i = 0; i < 18; ++i)
+    Say("EVAL \"redis.call('xadd', 's', '1-*', 'a', string.rep('x', 1000000))\" 0");
+  const auto entries_of = [&](const Bytes& line) { return Say(line).size() / 1'000'000; };
+  EXPECT_EQ(entries_of("XREAD STREAMS s s 0 0"), 16U);
+  EXPECT_EQ(entries_of("XREAD STREAMS s 1-15"), 2U);
+  Say("XGROUP CREATE s g 0");
+  for (const std::size_t entries : {8U, 8U, 2U})
+    EXPECT_EQ(entries_of("XREADGROUP GROUP g c STREAMS s >"), entries);
+  EXPECT_EQ(entries_of("XREADGROUP GROUP g c STREAMS s 0"), 8U);
+  EXPECT_THAT(Say("XREAD COUNT 18 STREAMS s 0"), HasSubstr("16 MiB"));
+}
+
 TEST_F(StreamTest, KeyspaceEventsAreThoseOfRedis) {
   HomeClient& subscriber = Connect();
   subscriber.Say("SUBSCRIBE __keyspace@1__:s");

@@ -9,7 +9,11 @@ class WaitCommandsTest : public RedisFixture {
     around.databases = [] {
       return std::vector<Database>{
           {.space = "first", .placement = 1, .allows_flush = true, .write_quorum = 2},
-          {.space = "last", .placement = 1, .allows_flush = true, .write_quorum = 1}};
+          {.space = "last",
+           .placement = 1,
+           .allows_flush = true,
+           .write_quorum = 1,
+           .syncs = false}};
     };
   }
 };
@@ -30,6 +34,15 @@ TEST_F(WaitCommandsTest, TheWriteWithTheFewestCopiesDecides) {
 TEST_F(WaitCommandsTest, AFlushIsAWrite) {
   EXPECT_EQ(Say("FLUSHDB\r\nWAIT 1 100"), kOk + Number(1));
   EXPECT_EQ(Say("FLUSHALL\r\nWAIT 1 100"), kOk + Number(0));
+}
+
+TEST_F(WaitCommandsTest, OnlySyncedWritesCountAsOnDisk) {
+  EXPECT_EQ(Say("SET a 1\r\nWAITAOF 1 1 0"), kOk + "*2\r\n" + Number(1) + Number(1));
+  EXPECT_THAT(Say("WAITAOF 1 2 0"), testing::StartsWith("-ERR WAITAOF would never end"));
+  EXPECT_THAT(Say("WAITAOF 2 0 0"), testing::HasSubstr("out of range"));
+  Say("SELECT 1\r\nSET a 1\r\nSELECT 0\r\nSET a 1");
+  EXPECT_EQ(Say("WAITAOF 0 0 0"), "*2\r\n" + Number(0) + Number(0));
+  EXPECT_THAT(Say("WAITAOF 1 0 0"), testing::HasSubstr("durability: sync"));
 }
 
 }  // namespace
