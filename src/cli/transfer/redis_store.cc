@@ -8,6 +8,7 @@
 #include "cli/transfer/cluster_nodes.h"
 #include "cli/transfer/field_deadlines.h"
 #include "cli/transfer/server_info.h"
+#include "cli/transfer/slot_walk.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 #include "types/string.h"
@@ -54,6 +55,17 @@ Failure RefusedByStore(const RedisUrl& server, const std::string& command,
                        const ParsedReply& reply) {
   return Fail(ErrorCode::kInvalidArgument,
               ToString(server) + " refuses " + command + ": " + reply.text);
+}
+
+CommandWords ScanCommand(const Bytes& cursor, const Bytes& pattern) {
+  return {"SCAN", cursor, "MATCH", pattern, "COUNT", "500"};
+}
+
+Result<KeyPageOfStore> ScannedPage(const RedisUrl& server, ParsedReply& reply) {
+  if (reply.list.size() != 2) return RefusedByStore(server, "SCAN", reply);
+  KeyPageOfStore page{std::move(reply.list[0].text), {}};
+  for (ParsedReply& key : reply.list[1].list) page.keys.push_back(std::move(key.text));
+  return page;
 }
 
 }  // namespace
@@ -376,23 +388,65 @@ Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
 
 Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shard,
                                         const Bytes& cursor, const Bytes& pattern) {
+  is_sharded_ = is_sharded_ || (is_meridian_ && SlotWalk::IsItsCursor(cursor));
+  if (is_sharded_) return Patiently([&] { return ScanBySlots(database, cursor, pattern); });
   // If the shard has left the cluster, its identity has changed, and the scan is repeated.
   const auto server = [&] { return shards_[std::min(shard, shards_.size() - 1)]; };
   const auto count = database_counts_.find(ToString(server()));
   if (count != database_counts_.end() && database >= count->second) return KeyPageOfStore{"0", {}};
-  const CommandWords scan = {"SCAN", cursor.substr(0, cursor.find(' ')), "MATCH", pattern, "COUNT",
-                             "500"};
-  const auto ask = [&](const std::vector<CommandWords>& all) {
-    return UnlessTransient(AskServer(server(), database, all));
-  };
-  Result<Replies> replies = Patiently([&] { return UnlessHomeIsLost(database, {scan}, ask); });
+  std::vector<CommandWords> commands = {ScanCommand(cursor.substr(0, cursor.find(' ')), pattern)};
+  if (is_meridian_) commands.push_back({"CLUSTER", "INFO"});
+  Result<Replies> replies = Patiently([&] { return AskForPage(server(), database, commands); });
   if (!replies) return replies.failure();
-  ParsedReply& reply = replies->front();
-  if (reply.list.size() != 2) return RefusedByStore(shards_.front(), "SCAN", reply);
-  KeyPageOfStore page{std::move(reply.list[0].text), {}};
-  for (ParsedReply& key : reply.list[1].list) page.keys.push_back(std::move(key.text));
-  if (scans_in_order_) SkipKeysAlreadyMet(cursor, page);
+  if (is_meridian_ && HasBecomeSharded(replies->back())) return Scan(database, 0, cursor, pattern);
+  Result<KeyPageOfStore> page = ScannedPage(shards_.front(), replies->front());
+  if (page && scans_in_order_) SkipKeysAlreadyMet(cursor, *page);
   return page;
+}
+
+Result<RedisStore::Replies> RedisStore::AskForPage(const RedisUrl& server, std::uint32_t database,
+                                                   const std::vector<CommandWords>& commands) {
+  return UnlessHomeIsLost(database, commands, [&](const std::vector<CommandWords>& all) {
+    return UnlessTransient(AskServer(server, database, all));
+  });
+}
+
+// The reply has the epoch, so the topology is asked again after each change.
+bool RedisStore::HasBecomeSharded(const ParsedReply& cluster_info) {
+  if (cluster_info.IsError() || cluster_info.text == cluster_info_) return false;
+  cluster_info_ = cluster_info.text;
+  const Bytes epoch = InfoField(cluster_info, "cluster_current_epoch");
+  const auto number = types::IntegerIn(epoch.substr(epoch.find(':') + 1)).value_or(0);
+  is_sharded_ =
+      !options_.may_be_sharded || options_.may_be_sharded(static_cast<std::uint64_t>(number));
+  return is_sharded_;
+}
+
+Result<KeyPageOfStore> RedisStore::ScanBySlots(std::uint32_t database, const Bytes& cursor,
+                                               const Bytes& pattern) {
+  const CommandWords nodes = {"CLUSTER", "NODES"};
+  RedisUrl server = shards_.front();
+  const Result<Replies> map = UnlessTransient(AskServer(server, database, {nodes}));
+  if (!map) return map.failure();
+  if (map->front().text.ends_with("cluster support disabled")) {
+    is_sharded_ = false;
+    cluster_info_.clear();
+    ++disruptions_;
+    return KeyPageOfStore{"0", {}};
+  }
+  const SlotWalk walk(map->front().text, cursor);
+  if (!walk.has_masters()) return RefusedByStore(server, "CLUSTER NODES", map->front());
+  if (walk.starts_over()) ++disruptions_;
+  server.host = walk.master().host;
+  server.port = walk.master().port;
+  Result<Replies> replies =
+      AskForPage(server, database, {nodes, ScanCommand(walk.master_cursor(), pattern), nodes});
+  if (!replies) return replies.failure();
+  if (!walk.HasMap(replies->front().text) || !walk.HasMap(replies->back().text))
+    return Fail(ErrorCode::kOverloaded, ToString(server) + " and its peers disagree about slots");
+  Result<KeyPageOfStore> page = ScannedPage(server, (*replies)[1]);
+  if (!page) return page;
+  return walk.Continue(std::move(*page));
 }
 
 // Following a server that has lost its data would delete the only copy that is left.
@@ -447,6 +501,11 @@ Result<StoreState> RedisStore::InspectOnce() {
         state.identity += primary.id + std::to_string(first) + '-' + std::to_string(last);
       }
     }
+  }
+  if (is_meridian_ && is_cluster_) {
+    is_sharded_ = true;
+    state.shards = 1;
+    state.identity += " by slots";
   }
   return state;
 }

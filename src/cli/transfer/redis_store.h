@@ -23,6 +23,8 @@ struct RedisStoreOptions {
   bool is_source = false;
   bool needs_primary = false;  // It fails for good if the server is a replica, or becomes one.
   std::function<void(const Error&)> on_wait{};  // This is called when a call begins to retry.
+  // This returns false if a region's nodes are known to list all keys in that epoch.
+  std::function<bool(std::uint64_t epoch)> may_be_sharded{};
 };
 
 class RedisStore final : public KeyStore {
@@ -87,6 +89,11 @@ class RedisStore final : public KeyStore {
   template <class Asker>
   Result<Replies> UnlessHomeIsLost(std::uint32_t database,
                                    const std::vector<CommandWords>& commands, const Asker& ask);
+  Result<Replies> AskForPage(const io::redis::RedisUrl& server, std::uint32_t database,
+                             const std::vector<CommandWords>& commands);
+  bool HasBecomeSharded(const ParsedReply& cluster_info);
+  Result<KeyPageOfStore> ScanBySlots(std::uint32_t database, const Bytes& cursor,
+                                     const Bytes& pattern);
   Result<Done> CheckHome(std::uint32_t database, const ParsedReply& history);
   Result<Done> CheckServer(const io::redis::RedisUrl& server, const ParsedReply& hello,
                            const ParsedReply& info);
@@ -102,6 +109,8 @@ class RedisStore final : public KeyStore {
   bool has_exact_deadlines_ = false;
   bool scans_in_order_ = false;
   bool is_meridian_ = options_.region_databases.has_value();
+  bool is_sharded_ = false;  // It is a Meridian that is scanned by a SlotWalk, as one shard.
+  Bytes cluster_info_;
   std::unique_ptr<EntryDeadlines> field_deadlines_;
   std::set<std::uint32_t> databases_;
   std::vector<io::redis::RedisUrl> shards_;

@@ -7,8 +7,11 @@
 #include "api/verdict.h"
 #include "cli/admin/region_survey.h"
 #include "cli/exit_codes.h"
+#include "cli/in_force.h"
 #include "cli/redis_ports.h"
 #include "cli/text.h"
+#include "cli/transfer/dump_server.h"
+#include "cli/transfer/left_behind.h"
 #include "cli/transfer/region_deadlines.h"
 #include "cli/transfer/transfer_runs.h"
 #include "io/loop/clocks.h"
@@ -26,6 +29,8 @@ struct TransferArguments {
   std::string pattern = "*";
   std::string checkpoint;
   std::string authority_file;
+  std::string server_program;
+  std::optional<std::uint32_t> dump_database;
   io::redis::RedisTls tls;
   bool exports = false;
   bool replaces = false;
@@ -55,7 +60,27 @@ io::redis::RedisUrl ChooseLogin(const io::redis::RedisUrl& url, const io::redis:
   return is_refused && io::redis::RedisLink::Open(second, tls) ? second : first;
 }
 
+// Any other text may be a mistyped URL with a password, which no error may repeat.
+bool NamesDump(const TransferArguments& arguments) {
+  return !arguments.exports && arguments.url.find("://") == std::string::npos &&
+         (arguments.url.ends_with(".rdb") || io::FileExists(arguments.url));
+}
+
+// The address is filled in once the dump is served.
+Result<RedisStoreOptions> DumpOptionsOf(const TransferArguments& arguments) {
+  if (arguments.follows ||
+      !(arguments.checkpoint + arguments.authority_file + arguments.tls.certificate_file).empty()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "--follow, --checkpoint, --cacert and --cert need a URL, and this is a dump");
+  }
+  return RedisStoreOptions{
+      .addresses = {io::redis::RedisUrl{}}, .is_source = true, .on_wait = TellWaiting};
+}
+
 Result<RedisStoreOptions> OutsideOptionsOf(const TransferArguments& arguments) {
+  if (NamesDump(arguments)) return DumpOptionsOf(arguments);
+  if (!arguments.server_program.empty() || arguments.dump_database)
+    return Fail(ErrorCode::kInvalidArgument, "--redis-server and --dump-db need an RDB file");
   Result<io::redis::RedisUrl> url = io::redis::ParseRedisUrl(arguments.url);
   if (!url) return url.failure();
   if (url->password.empty()) url->password = PasswordOfEnvironment();
@@ -95,6 +120,11 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                             .tls = RedisTlsOfSystem(),
                             .region_databases = std::set<std::uint32_t>()};
   options.on_wait = TellWaiting;
+  options.may_be_sharded = [region](std::uint64_t epoch) {
+    const std::optional<InForce> told = AskRegion(region);
+    return !told || told->topology.epoch.value != epoch || told->topology.redis_sharded ||
+           told->serving.topology.redis_sharded;
+  };
   if (options.addresses.empty()) {
     return Fail(ErrorCode::kInvalidArgument,
                 "region " + region.name +
@@ -189,6 +219,14 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
   Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, exports_all);
   if (!of_region) return ExitOfTransfer(of_region.error());
   of_region->is_source = arguments.exports;
+  std::unique_ptr<DumpServer> dump;
+  if (NamesDump(arguments)) {
+    auto started = DumpServer::Start(arguments.url, arguments.server_program);
+    if (!started) return ExitOfTransfer(started.error());
+    dump = std::move(*started);
+    url = dump->url();
+    url.database = arguments.dump_database;
+  }
   url = ChooseLogin(url, of_outside->tls);
   const auto outside = RedisStore::Open(*of_outside);
   if (!outside) return ExitOfTransfer(outside.error());
@@ -208,22 +246,34 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
                   arguments.checkpoint, arguments.verifies};
   const bool lacks_namespaces =
       exports_all && source.databases().size() < RedisNamespacesOf(*topology).size();
-  if (!arguments.exports)
+  if (!arguments.exports) {
+    for (const std::string& line : LeftBehindIn(source, dump != nullptr)) Complain(Escaped(line));
     run.lag_elsewhere = [&] { return LagOfOtherRegions(*topology, region->id, *options, mirror); };
+  }
   TrackingWatch watch(source);
   const int code =
       arguments.follows ? RunTransferFollowing(mirror, watch, run) : RunTransferOnce(mirror, run);
   return code == kExitOk && lacks_namespaces ? kExitNo : code;
 }
 
+void AddOutsideOptions(CLI::App& command, TransferArguments& arguments) {
+  const std::string url = "redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]";
+  command.add_option("URL", arguments.url, arguments.exports ? url : url + ", or an RDB file")
+      ->required();
+  if (arguments.exports) return;
+  command.add_option("--redis-server", arguments.server_program,
+                     "The program that reads an RDB file (default: redis-server or valkey-server)");
+  command.add_option("--dump-db", arguments.dump_database,
+                     "Copy only this database of an RDB file");
+}
+
 void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_code, bool exports) {
-  CLI::App& command = *app.add_subcommand(exports ? "export" : "import",
-                                          exports ? "Copy keys into a Redis or a Redis Cluster"
-                                                  : "Copy keys from a Redis or a Redis Cluster");
+  CLI::App& command = *app.add_subcommand(
+      exports ? "export" : "import", exports ? "Copy keys into a Redis or a Redis Cluster"
+                                             : "Copy keys from a Redis, a Redis Cluster or a dump");
   const auto arguments = std::make_shared<TransferArguments>();
   arguments->exports = exports;
-  command.add_option("URL", arguments->url, "redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]")
-      ->required();
+  AddOutsideOptions(command, *arguments);
   command.add_option("--region,-r", arguments->region,
                      "The region to use (default: the topology's first)");
   command.add_option("--db", arguments->database,
