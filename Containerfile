@@ -47,7 +47,7 @@ ENV GLIBC_TUNABLES=glibc.malloc.tcache_count=16 \
 USER 999:999
 WORKDIR /var/lib/meridian
 VOLUME /var/lib/meridian
-EXPOSE 6379 7101
+EXPOSE 6379 7101 26379
 HEALTHCHECK --interval=10s --start-period=60s CMD ["meridian-container", "ready"]
 # The kernel drops the signals that process 1 does not handle yet, so tini takes that place.
 ENTRYPOINT ["tini", "--", "meridian-container"]

@@ -47,7 +47,7 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
     text = re.sub(r"\b76\d\d\b", lambda port: str(int(port[0]) + port_shift), sample.read_text())
     if sample == TOPOLOGY:
         # A baseline may be too old for these fields.
-        text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
+        text = re.sub(r"allow_flush: true, |, sentinel: \d+|  db: .*\n", "", text)
     text = with_nodes(text, nodes)
     whole = second_region.added_to(text) if has_second_region else text
     with measured_sandbox(bin_dir, whole) as box:

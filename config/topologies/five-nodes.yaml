@@ -8,11 +8,11 @@ regions:
   us-east:
     id: 1
     nodes:
-      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7701, ring: 7711, client: 7721, redis: 7731, weight: 100}
-      us-east-2: {id: 2, rack: b, host: 127.0.0.1, http: 7702, ring: 7712, client: 7722, redis: 7732, weight: 100}
-      us-east-3: {id: 3, rack: c, host: 127.0.0.1, http: 7703, ring: 7713, client: 7723, redis: 7733, weight: 100}
-      us-east-4: {id: 4, rack: d, host: 127.0.0.1, http: 7704, ring: 7714, client: 7724, redis: 7734, weight: 100}
-      us-east-5: {id: 5, rack: e, host: 127.0.0.1, http: 7705, ring: 7715, client: 7725, redis: 7735, weight: 100}
+      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7701, ring: 7711, client: 7721, redis: 7731, sentinel: 7741, weight: 100}
+      us-east-2: {id: 2, rack: b, host: 127.0.0.1, http: 7702, ring: 7712, client: 7722, redis: 7732, sentinel: 7742, weight: 100}
+      us-east-3: {id: 3, rack: c, host: 127.0.0.1, http: 7703, ring: 7713, client: 7723, redis: 7733, sentinel: 7743, weight: 100}
+      us-east-4: {id: 4, rack: d, host: 127.0.0.1, http: 7704, ring: 7714, client: 7724, redis: 7734, sentinel: 7744, weight: 100}
+      us-east-5: {id: 5, rack: e, host: 127.0.0.1, http: 7705, ring: 7715, client: 7725, redis: 7735, sentinel: 7745, weight: 100}
 
 placements:
   here: {id: 1, replicas: {us-east: 3}}

@@ -22,7 +22,8 @@ regions:
       # weight: the share of partitions, relative to the other nodes of the region.
       # http: clients over HTTP, /metrics, /status; ring: the region's nodes and gateways;
       # client: the C++ client library; redis: Redis clients, which are not served without it.
-      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7101, ring: 7111, client: 7121, redis: 7131, weight: 100}
+      # sentinel: Sentinel clients ask here which node to use. It may be left out.
+      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7101, ring: 7111, client: 7121, redis: 7131, sentinel: 7141, weight: 100}
     gateways:
       # systemctl start meridian-gateway@us-east-gw-1
       # wan: the gateways of other regions.

@@ -10,6 +10,7 @@
 #   node 1..3   ring               711n     721n     731n     nodes and gateways of the region
 #   node 1..3   client             712n     722n     732n     the C++ client library
 #   node 1..3   redis              713n     723n     733n     Redis clients; without it they are not served
+#   node 1..3   sentinel           714n     724n     734n     Sentinel clients (docs/discovery.md); optional
 #   gateway     http, ring, wan    7109, 7119, 7129 and so on; wan is for the other regions
 
 # The name of the system, which cannot change. Give staging and production different ones: a node does
@@ -29,27 +30,27 @@ regions:
     nodes:
       # weight: the share of partitions, relative to the other nodes of the region.
       # host: an address, or a name; one of IPv6 in quotes and without brackets: "::1".
-      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7101, ring: 7111, client: 7121, redis: 7131, weight: 100}
-      us-east-2: {id: 2, rack: b, host: 127.0.0.1, http: 7102, ring: 7112, client: 7122, redis: 7132, weight: 100}
-      us-east-3: {id: 3, rack: c, host: 127.0.0.1, http: 7103, ring: 7113, client: 7123, redis: 7133, weight: 100}
+      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7101, ring: 7111, client: 7121, redis: 7131, sentinel: 7141, weight: 100}
+      us-east-2: {id: 2, rack: b, host: 127.0.0.1, http: 7102, ring: 7112, client: 7122, redis: 7132, sentinel: 7142, weight: 100}
+      us-east-3: {id: 3, rack: c, host: 127.0.0.1, http: 7103, ring: 7113, client: 7123, redis: 7133, sentinel: 7143, weight: 100}
     gateways:
       us-east-gw-1: {id: 1, host: 127.0.0.1, http: 7109, ring: 7119, wan: 7129}
 
   eu-west:
     id: 2
     nodes:
-      eu-west-1: {id: 1, rack: a, host: 127.0.0.1, http: 7201, ring: 7211, client: 7221, redis: 7231, weight: 100}
-      eu-west-2: {id: 2, rack: b, host: 127.0.0.1, http: 7202, ring: 7212, client: 7222, redis: 7232, weight: 100}
-      eu-west-3: {id: 3, rack: c, host: 127.0.0.1, http: 7203, ring: 7213, client: 7223, redis: 7233, weight: 100}
+      eu-west-1: {id: 1, rack: a, host: 127.0.0.1, http: 7201, ring: 7211, client: 7221, redis: 7231, sentinel: 7241, weight: 100}
+      eu-west-2: {id: 2, rack: b, host: 127.0.0.1, http: 7202, ring: 7212, client: 7222, redis: 7232, sentinel: 7242, weight: 100}
+      eu-west-3: {id: 3, rack: c, host: 127.0.0.1, http: 7203, ring: 7213, client: 7223, redis: 7233, sentinel: 7243, weight: 100}
     gateways:
       eu-west-gw-1: {id: 1, host: 127.0.0.1, http: 7209, ring: 7219, wan: 7229}
 
   ap-south:
     id: 3
     nodes:
-      ap-south-1: {id: 1, rack: a, host: 127.0.0.1, http: 7301, ring: 7311, client: 7321, redis: 7331, weight: 100}
-      ap-south-2: {id: 2, rack: b, host: 127.0.0.1, http: 7302, ring: 7312, client: 7322, redis: 7332, weight: 100}
-      ap-south-3: {id: 3, rack: c, host: 127.0.0.1, http: 7303, ring: 7313, client: 7323, redis: 7333, weight: 100}
+      ap-south-1: {id: 1, rack: a, host: 127.0.0.1, http: 7301, ring: 7311, client: 7321, redis: 7331, sentinel: 7341, weight: 100}
+      ap-south-2: {id: 2, rack: b, host: 127.0.0.1, http: 7302, ring: 7312, client: 7322, redis: 7332, sentinel: 7342, weight: 100}
+      ap-south-3: {id: 3, rack: c, host: 127.0.0.1, http: 7303, ring: 7313, client: 7323, redis: 7333, sentinel: 7343, weight: 100}
     gateways:
       ap-south-gw-1: {id: 1, host: 127.0.0.1, http: 7309, ring: 7319, wan: 7329}
 
@@ -84,8 +85,9 @@ limits: {key_bytes: 1024, value_bytes: 1048576}
 # Without it none may.
 # cors: [https://app.example.com]
 
-# Redis clients get the slot map, as from Redis Cluster (docs/redis.md).
-# redis_cluster: true
+# Redis clients get the slot map, as from Redis Cluster (docs/discovery.md). With "sharded", a node
+# lists and counts only the keys of its own slots, and with "true" all keys.
+# redis_cluster: sharded
 
 # Pub/Sub messages of every database reach all regions, and not only those of homes (docs/homes.md).
 # pubsub: global

@@ -35,7 +35,7 @@ services:
   us-east-1:
     <<: *server
     command: [node, us-east-1]
-    ports: ["127.0.0.1:6379:6379", "127.0.0.1:7101:7101"]
+    ports: ["127.0.0.1:6379:6379", "127.0.0.1:7101:7101", "127.0.0.1:26379:26379"]
     volumes: ["us-east:/var/lib/meridian", "credentials:/var/lib/meridian/credentials:ro"]
   us-east-gw-1:
     <<: *server
@@ -44,7 +44,7 @@ services:
   eu-west-1:
     <<: *server
     command: [node, eu-west-1]
-    ports: ["127.0.0.1:6380:6379", "127.0.0.1:7201:7101"]
+    ports: ["127.0.0.1:6380:6379", "127.0.0.1:7201:7101", "127.0.0.1:26380:26379"]
     volumes: ["eu-west:/var/lib/meridian", "credentials:/var/lib/meridian/credentials:ro"]
   eu-west-gw-1:
     <<: *server
@@ -53,7 +53,7 @@ services:
   ap-south-1:
     <<: *server
     command: [node, ap-south-1]
-    ports: ["127.0.0.1:6381:6379", "127.0.0.1:7301:7101"]
+    ports: ["127.0.0.1:6381:6379", "127.0.0.1:7301:7101", "127.0.0.1:26381:26379"]
     volumes: ["ap-south:/var/lib/meridian", "credentials:/var/lib/meridian/credentials:ro"]
   ap-south-gw-1:
     <<: *server

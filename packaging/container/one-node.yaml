@@ -6,7 +6,7 @@ regions:
   local:
     id: 1
     nodes:
-      local-1: {id: 1, rack: a, host: 127.0.0.1, listen: 0.0.0.0, http: 7101, ring: 7111, client: 7121, redis: 6379}
+      local-1: {id: 1, rack: a, host: 127.0.0.1, listen: 0.0.0.0, http: 7101, ring: 7111, client: 7121, redis: 6379, sentinel: 26379}
 
 placements:
   here: {id: 1, replicas: {local: 1}}

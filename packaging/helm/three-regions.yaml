@@ -4,6 +4,8 @@ regions:
   eu-west: {id: 2, zones: [eu-west-1a, eu-west-1b, eu-west-1c]}
   ap-south: {id: 3, zones: [ap-south-1a, ap-south-1b, ap-south-1c]}
 
+sentinel: true
+
 topology:
   system: shop
   epoch: 1

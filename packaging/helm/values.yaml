@@ -23,6 +23,10 @@ regions: {}
 # The rest of the topology file: system, epoch, placements, namespaces and so on.
 topology: {}
 
+# Nodes get the sentinel port 26379. Release 0.4 cannot read a topology with it, so a running system
+# turns it on only after `meridian upgrade finalize`; see docs/containers.md.
+sentinel: false
+
 zoneLabel: topology.kubernetes.io/zone
 
 # The secret that has NAME.keys for each process of the region. The default is REGION-credentials.

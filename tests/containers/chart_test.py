@@ -65,6 +65,15 @@ class TemplateTest(unittest.TestCase):
         topology = topology_of(*EXAMPLE, "--set", "regions.eu-west.wanHosts={a.example,b.example}")
         self.assertRegex(topology, r'eu-west-gw-1: .* wan: \{host: "b.example", port: 7129\}')
 
+    def test_only_values_that_ask_for_the_sentinel_port_get_it(self):
+        self.assertEqual(topology_of(*EXAMPLE).count(", sentinel: 26379}"), 9)
+        rendered = helm("template", "us-east", CHART, *EXAMPLE)
+        self.assertIn("{name: sentinel, port: 26379, targetPort: sentinel}", rendered)
+        self.assertEqual(rendered.count("{name: sentinel, containerPort: 26379}"), 3)
+        with tempfile.NamedTemporaryFile("w") as values:
+            print(json.dumps(SYSTEM), file=values, flush=True)
+            self.assertNotIn("sentinel", helm("template", "us-east", CHART, "-f", values.name))
+
     def test_mistakes_are_named(self):
         for setting, complaint in [
             ("image=", "set image"),

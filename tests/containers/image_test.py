@@ -39,7 +39,8 @@ class ImageTest(ContainerTest):
 
     def test_the_archive_has_the_name_and_the_ports_of_the_manual(self):
         self.assertEqual({tag.split("/")[-1] for tag in self.image.tags}, {"meridian:latest"})
-        self.assertEqual(set(self.image.config["ExposedPorts"]), {"6379/tcp", "7101/tcp"})
+        self.assertEqual(set(self.image.config["ExposedPorts"]),
+                         {"6379/tcp", "7101/tcp", "26379/tcp"})
         self.assertEqual(set(self.image.config["Volumes"]), {VOLUME})
 
     def test_redis_benchmark_and_sidekiq_run(self):

@@ -61,6 +61,9 @@ containers:
       {{- if $isNode }}
       - {name: client, containerPort: 7121}
       - {name: redis, containerPort: 6379}
+      {{- if $root.Values.sentinel }}
+      - {name: sentinel, containerPort: 26379}
+      {{- end }}
       {{- else }}
       - {name: wan, containerPort: 7129}
       {{- end }}

@@ -23,6 +23,9 @@ spec:
   selector: { {{- $labels }}, app.kubernetes.io/component: node}
   ports:
     - {name: redis, port: 6379, targetPort: redis}
+    {{- if .Values.sentinel }}
+    - {name: sentinel, port: 26379, targetPort: sentinel}
+    {{- end }}
     - {name: http, port: 7101, targetPort: http}
 {{- range $layout.sets }}
 {{- if eq .role "gateway" }}

@@ -24,7 +24,7 @@ data:
         {{- range $set := $layout.sets }}
         {{- if eq $set.role "node" }}
           {{- range $set.pods }}
-          {{ .name }}: {id: {{ int .id }}, rack: {{ quote $set.zone }}, host: {{ .name }}.{{ $layout.podDomain }}, http: 7101, ring: 7111, client: 7121, redis: 6379}
+          {{ .name }}: {id: {{ int .id }}, rack: {{ quote $set.zone }}, host: {{ .name }}.{{ $layout.podDomain }}, http: 7101, ring: 7111, client: 7121, redis: 6379{{ if $.Values.sentinel }}, sentinel: 26379{{ end }}}
           {{- end }}
         {{- else }}
         gateways:

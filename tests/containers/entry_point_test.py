@@ -1,0 +1,73 @@
+"""Runs the image's entry point without an image, with its files in the test's folder."""
+
+import shutil
+import subprocess
+import unittest
+
+from tests.harness import ROOT
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.resp import Connection
+
+FILES = ROOT / "packaging/container"
+EVENTS = "MERIDIAN_NOTIFY_KEYSPACE_EVENTS"
+
+
+class EntryPointTest(SandboxTest):
+    def setUp(self) -> None:
+        super().setUp()
+        script = (FILES / "meridian-container").read_text()
+        script = script.replace("/var/lib/meridian", f"{self.folder}/volume")
+        (self.folder / "entry").write_text(script.replace("/etc/meridian", str(self.folder)))
+        (self.folder / "volume").mkdir()
+        shutil.copy(FILES / "one-node.yaml", self.box.topology)
+        self.box.environment |= {"MERIDIAN_PASSWORD": "word", "MERIDIAN_REDIS_TLS": "optional"}
+        self.server: subprocess.Popen[bytes] | None = None
+
+    def restart(self, variables: str = "") -> None:
+        if self.server:
+            self.server.terminate()
+            self.assertEqual(self.server.wait(), 0)
+        self.server = self.start(f"env {variables} bash entry", "entry.log")
+        eventually(lambda: self.shell("bash entry ready && echo fit", None).endswith("fit\n"))
+
+    def client(self, port: int = 6379) -> Connection:
+        client = self.connect(port)
+        client("AUTH", "word")
+        return client
+
+    def master(self) -> bytes:
+        """It is empty while no node is named."""
+        named = self.client(26379)("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "local")
+        return b":".join(getattr(named, "items", ()))
+
+    def events(self) -> bytes:
+        return bytes(self.client()("CONFIG", "GET", "notify-keyspace-events").items[1])
+
+    def test_a_new_volume_gives_spring_session_its_notifications(self) -> None:
+        self.restart(f"{EVENTS}=Egx")
+        self.assertEqual(self.events(), b"Egx")
+        client, listener = self.client(), self.client()
+        client("CONFIG", "SET", "notify-keyspace-events", "Egx")
+        listener("SUBSCRIBE", "__keyevent@0__:expired")
+        client.many([("APPEND", "spring:session:1", ""), ("PEXPIRE", "spring:session:1", 50)])
+        self.assertEqual(listener.read().items[2], b"spring:session:1")
+        self.assertEqual(eventually(self.master), b"127.0.0.1:6379")
+
+    def test_an_existing_volume_takes_new_settings(self) -> None:
+        self.restart()
+        self.restart(f"{EVENTS}='Egx$' MERIDIAN_ANNOUNCE=localhost:16379")
+        self.assertEqual((self.events(), eventually(self.master)), (b"Egx$", b"localhost:16379"))
+        self.restart(f"{EVENTS}=")
+        self.assertEqual((self.events(), eventually(self.master)), (b"", b"localhost:16379"))
+
+    def test_wrong_settings_are_refused(self) -> None:
+        for setting, complaint in [(f"{EVENTS}=E/x", "takes letters"),
+                                   (f"{EVENTS}=gx", "sends nothing"),
+                                   ("MERIDIAN_ANNOUNCE=localhost", "HOST:PORT"),
+                                   ("MERIDIAN_ANNOUNCE=localhost:70000", "70000")]:
+            self.says(f"{setting} bash entry", 2, complaint)
+
+
+if __name__ == "__main__":
+    unittest.main()
