@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from tests.differential.exclusions import everything, sets_past_deadline
+from tests.differential.exclusions import everything, names, sets_past_deadline
 from tests.differential.steps import Command, Step
 from tests.harness.resp import Connection, leaves
 
@@ -11,6 +11,9 @@ CLASSES = "KEAn"
 MARKED_DATABASE = 9
 # Streams follow Redis 7.4, which creates a consumer sooner. Unit tests have these events.
 OF_CONSUMERS = (b"xgroup-createconsumer", b"xgroup-delconsumer")
+# Each round ends with many of these. An event of theirs would show in the next other step.
+READS = {"SELECT", "TYPE", "GET", "HGETALL", "SMEMBERS", "PEXPIRETIME", "ZRANGE", "LRANGE",
+         "XRANGE", "XINFO", "XPENDING"}
 
 Message = tuple[bytes, bytes]
 
@@ -57,6 +60,8 @@ class Events:
 
     def difference(self, step: Step) -> tuple[list[Message], list[Message]] | None:
         """Returns the events of Meridian and of Redis, if they differ."""
+        if names(step) <= READS:
+            return None
         ours, theirs = (comparable(listener.take(), step) for listener in self.listeners)
         return None if ours == theirs else (ours, theirs)
 
