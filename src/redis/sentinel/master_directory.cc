@@ -10,6 +10,8 @@ namespace {
 constexpr std::uint64_t kReturnsTogetherMs = 10'000;
 // By then its peers have given it up.
 constexpr Duration kFrozenAfter = std::chrono::seconds(4);
+// A round of probes begins and is answered within this time.
+constexpr Duration kHearsPeersWithin = std::chrono::seconds(2);
 // Another sentinel may name a node so much earlier or later than this one does.
 constexpr Duration kSentinelsAgreeWithin = std::chrono::seconds(4);
 
@@ -48,6 +50,10 @@ void MasterDirectory::OnReport(const std::string& node, std::optional<NodeStandi
 // A fault that has moved nobody is no reason to move anybody afterwards.
 void MasterDirectory::JudgeSelf(Moment now, Handicap own) {
   const bool was_frozen = std::exchange(decided_at_, now.monotonic) < now.monotonic - kFrozenAfter;
+  if (was_frozen && peers_.size() > 1) {
+    listens_until_ = now.monotonic + kHearsPeersWithin;
+    has_first_report_ = true;
+  }
   if (own < displaced_by_ || was_frozen) {
     displaced_by_ = {};
     returned_at_ = now.monotonic;
@@ -130,6 +136,7 @@ void MasterDirectory::Move(Instant now, const std::string& text, const std::stri
 
 MasterDirectory::Changes MasterDirectory::Decide(Moment now, Handicap own) {
   JudgeSelf(now, own);
+  if (now.monotonic < listens_until_) return {};
   const std::set<std::string> eligible = EligibleNodes();
   const bool has_guessed = std::exchange(has_first_report_, false);
   Changes changes;
@@ -149,7 +156,8 @@ MasterDirectory::Changes MasterDirectory::Decide(Moment now, Handicap own) {
 
 std::map<std::string, std::string> MasterDirectory::Masters() const {
   std::map<std::string, std::string> masters;
-  for (const auto& [text, name] : names_) masters[text] = name.master;
+  const bool is_stale = decided_at_ < listens_until_;
+  for (const auto& [text, name] : names_) masters[text] = is_stale ? "" : name.master;
   return masters;
 }
 

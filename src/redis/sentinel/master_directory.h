@@ -55,7 +55,7 @@ class MasterDirectory {
   // Call this at least once a second, or the node takes itself for one that was frozen.
   Changes Decide(Moment now, Handicap own);
 
-  // Returns the node of each name. It is empty if no node is able.
+  // Returns the node of each name. It is empty if no node is able, or this one was just frozen.
   std::map<std::string, std::string> Masters() const;
   // Returns the nodes that should be asked in every round. The others may take turns.
   std::set<std::string> NodesToWatch() const;
@@ -91,6 +91,7 @@ class MasterDirectory {
   Handicap displaced_by_{.is_unable = true};  // It has lost its own name with this handicap.
   Instant returned_at_ = kNever;
   Instant decided_at_ = kNever;
+  Instant listens_until_;          // After a freeze, its reports are stale until then.
   bool has_first_report_ = false;  // The last decision has guessed what is known now.
   Instant sends_away_at_ = kNever;
   Instant sends_away_since_ = kNever;
