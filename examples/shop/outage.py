@@ -21,7 +21,7 @@ from typing import TypeVar
 from audit import discrepancies
 from shop import Cart, Shop, StartAgain, StoreError
 
-PORTS = {"us-east": 8131, "eu-west": 8231, "ap-south": 8331}
+SENTINEL_PORTS = {"us-east": 8141, "eu-west": 8241, "ap-south": 8341}
 WAN_PORT = 7900
 ARTICLES = ["bread", "eggs", "milk", "rice", "tea"]
 # Each customer places at least this many orders before the kill, and again after it.
@@ -70,8 +70,8 @@ def home_region(folder: str) -> str:
 
 
 def shop_in(region: str) -> Shop:
-    nearest_first = sorted(PORTS, key=lambda other: other != region)
-    return Shop([("127.0.0.1", PORTS[other]) for other in nearest_first])
+    nearest_first = sorted(SENTINEL_PORTS, key=lambda other: other != region)
+    return Shop(region, [("127.0.0.1", SENTINEL_PORTS[other]) for other in nearest_first])
 
 
 class Customer(threading.Thread):
@@ -119,7 +119,7 @@ def await_more_orders(customers: list[Customer]) -> int:
 
 def check_orders(shop: Shop, customers: list[Customer]) -> None:
     def require_empty_queue() -> None:
-        if left := shop.unfinished_jobs(list(PORTS)):
+        if left := shop.unfinished_jobs(list(SENTINEL_PORTS)):
             raise Failure(f"{left} jobs are unfinished")
 
     retry(require_empty_queue)
@@ -134,10 +134,10 @@ def check_orders(shop: Shop, customers: list[Customer]) -> None:
 
 def trade_through_outage(folder: str) -> None:
     print(f"three regions are up, and the orders have their home in {home_region(folder)}")
-    customers = [Customer(region) for region in PORTS]
+    customers = [Customer(region) for region in SENTINEL_PORTS]
     is_closed = threading.Event()
     workers = [threading.Thread(target=work, args=[region, is_closed], daemon=True)
-               for region in PORTS]
+               for region in SENTINEL_PORTS]
     for thread in [*customers, *workers]:
         thread.start()
     confirmed = await_more_orders(customers)

@@ -42,12 +42,12 @@ class StartAgain(Exception):
 
 
 class Shop:
-    def __init__(self, nodes: list[tuple[str, int]]) -> None:
-        """`nodes` has the Redis addresses of several regions, the nearest first."""
-        sentinel = Sentinel(nodes, sentinel_kwargs={"socket_timeout": SENTINEL_SECONDS},
+    def __init__(self, region: str, sentinels: list[tuple[str, int]]) -> None:
+        """The shop uses `region` while that serves. `sentinels` should span several regions."""
+        sentinel = Sentinel(sentinels, sentinel_kwargs={"socket_timeout": SENTINEL_SECONDS},
                             socket_timeout=COMMAND_SECONDS, decode_responses=True)
-        self._local = sentinel.master_for("mymaster", db=0)
-        self._home = sentinel.master_for("mymaster", db=1)
+        self._local = sentinel.master_for(region, db=0)
+        self._home = sentinel.master_for(region, db=1)
 
     def log_in(self, user: str) -> str:
         """Counts a visit, and returns the id of its session."""

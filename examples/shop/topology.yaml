@@ -10,19 +10,19 @@ regions:
   us-east:
     id: 1
     nodes:
-      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 8101, ring: 8111, client: 8121, redis: 8131}
+      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 8101, ring: 8111, client: 8121, redis: 8131, sentinel: 8141}
     gateways:
       us-east-gw-1: {id: 1, host: 127.0.0.1, http: 8109, ring: 8119, wan: 8129}
   eu-west:
     id: 2
     nodes:
-      eu-west-1: {id: 1, rack: a, host: 127.0.0.1, http: 8201, ring: 8211, client: 8221, redis: 8231}
+      eu-west-1: {id: 1, rack: a, host: 127.0.0.1, http: 8201, ring: 8211, client: 8221, redis: 8231, sentinel: 8241}
     gateways:
       eu-west-gw-1: {id: 1, host: 127.0.0.1, http: 8209, ring: 8219, wan: 8229}
   ap-south:
     id: 3
     nodes:
-      ap-south-1: {id: 1, rack: a, host: 127.0.0.1, http: 8301, ring: 8311, client: 8321, redis: 8331}
+      ap-south-1: {id: 1, rack: a, host: 127.0.0.1, http: 8301, ring: 8311, client: 8321, redis: 8331, sentinel: 8341}
     gateways:
       ap-south-gw-1: {id: 1, host: 127.0.0.1, http: 8309, ring: 8319, wan: 8329}
 

@@ -20,7 +20,8 @@ class HomeCase(SandboxTest):
                      namespaces: Sequence[str] = (), options: str = "") -> None:
         """`nodes` has a count for each region. Database 1 is `cache`, which has no home."""
         processes = [process for (region, port), count in zip(REGIONS.items(), nodes)
-                     for process in region_of(region, port, count, has_sentinels=self.has_sentinels)]
+                     for process in region_of(region, port, count,
+                                              has_sentinels=self.has_sentinels)]
         self.processes = {process.name: process for process in processes}
         self.up(topology_text("test", 1, processes, WITHOUT_HOME, placements, namespaces,
                               self.settings), options)

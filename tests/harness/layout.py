@@ -44,7 +44,7 @@ class Process:
 
 def region_of(name: str, first_port: int, nodes: int, gateways: int = 1,
               has_sentinels: bool = False) -> list[Process]:
-    """A region uses forty ports, or fifty with sentinels, for up to six nodes and three gateways."""
+    """A region uses forty ports, or fifty with sentinels, for six nodes and three gateways."""
     return ([Process(name, n, False, first_port + n, has_sentinel=has_sentinels)
              for n in range(1, nodes + 1)]
             + [Process(name, n, True, first_port + 6 + n) for n in range(1, gateways + 1)])

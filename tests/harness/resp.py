@@ -24,7 +24,7 @@ class Line:
 
 @dataclass(frozen=True, repr=False)
 class Many:
-    """An array (*), a set (~), a push (>) or a map (%), whose names and values alternate in `items`."""
+    """An array (*), set (~), push (>) or map (%), whose names and values alternate in `items`."""
     mark: str
     items: tuple["Reply", ...]
 
