@@ -12,8 +12,14 @@ from tests.harness.checks import eventually, poll
 from tests.harness.home_case import WITHOUT_HOME, HomeCase
 from tests.harness.layout import HOST, region_of, topology_text
 from tests.harness.resp import Connection
+from tests.harness.web import fetch_json
 
 AUTHORITY = "home/credentials/admin.keys"
+
+
+def is_inviting(http_port):
+    page = fetch_json(http_port, "/ready/redis")
+    return not (page["unable"] or page["uninvited"] or page["isolated"])
 
 
 class SentinelPortTest(HomeCase):
@@ -30,6 +36,9 @@ class SentinelPortTest(HomeCase):
         self.start_system([3, 1], options="--wan-delay-ms 5")
         ports = [7141, 7142, 7143, 7241]
         sentinels = [self.connect(port) for port in ports]
+        # Nodes begin to invite clients at different moments, which can be a reason to move.
+        for port in 7101, 7102, 7103, 7201:
+            eventually(lambda: is_inviting(port))  # noqa: B023
         self.await_masters(sentinels, {"us-east": 7131, "eu-west": 7231, "us-east-3": 7133,
                                        "mymaster": 7131, "unheard-of": 7131})
         for port, link in zip(ports, sentinels):

@@ -78,7 +78,11 @@ NodeStanding MasterDirectory::StandingOf(const std::string& node, const Peer& pe
   } else if (self != peers_.end() && self->second.region == peer.region) {
     standing.handicap.is_unable = false;
   } else {
+    // At a cold start no region invites clients yet, and one that was sent abroad would stay there.
+    const bool is_starting =
+        !own_.is_settled && self != peers_.end() && !regions_[self->second.region].is_drained;
     standing.handicap = {.is_unable = own_.handicap.is_isolated,
+                         .is_uninvited = own_.handicap.is_uninvited && is_starting,
                          .lacks_home = own_.handicap.lacks_home};
   }
   standing.handicap.is_uninvited |= regions_[peer.region].is_drained;
@@ -139,13 +143,25 @@ MasterDirectory::Changes MasterDirectory::Decide(Moment now, Handicap own) {
   if (now.monotonic < listens_until_) return {};
   const std::set<std::string> eligible = EligibleNodes();
   const bool has_guessed = std::exchange(has_first_report_, false);
+  // A hasty move must not pass over a node for a fault too brief to have cost it its own name.
+  std::set<std::string> tolerated = eligible;
+  for (const auto& [node, peer] : peers_) {
+    if (names_.at(node).master == node && !IsLeftAtOnce(node) &&
+        !StandingOf(node, peer).handicap.is_unable)
+      tolerated.insert(node);
+  }
   Changes changes;
   for (auto& [text, name] : names_) {
     const std::string best = FirstFor(name, eligible);
     const bool is_beaten = best != name.master;
-    if (HasHeld(is_beaten, now.monotonic, name.beaten_since) ||
-        (is_beaten && (has_guessed || IsLeftAtOnce(name.master))))
+    if (HasHeld(is_beaten, now.monotonic, name.beaten_since) || (is_beaten && has_guessed)) {
       Move(now.monotonic, text, best, changes);
+    } else if (is_beaten && IsLeftAtOnce(name.master)) {
+      const std::string next = FirstFor(name, tolerated);
+      const Instant doubted_since = next == best ? kNever : names_.at(next).beaten_since;
+      Move(now.monotonic, text, next, changes);
+      name.beaten_since = doubted_since;
+    }
   }
   if (now.monotonic >= sends_away_at_) {
     sends_away_at_ = kNever;
