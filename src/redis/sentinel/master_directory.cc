@@ -10,6 +10,8 @@ namespace {
 constexpr std::uint64_t kReturnsTogetherMs = 10'000;
 // By then its peers have given it up.
 constexpr Duration kFrozenAfter = std::chrono::seconds(4);
+// A round of probes begins and is answered within this time.
+constexpr Duration kHearsPeersWithin = std::chrono::seconds(2);
 // Another sentinel may name a node so much earlier or later than this one does.
 constexpr Duration kSentinelsAgreeWithin = std::chrono::seconds(4);
 
@@ -48,6 +50,10 @@ void MasterDirectory::OnReport(const std::string& node, std::optional<NodeStandi
 // A fault that has moved nobody is no reason to move anybody afterwards.
 void MasterDirectory::JudgeSelf(Moment now, Handicap own) {
   const bool was_frozen = std::exchange(decided_at_, now.monotonic) < now.monotonic - kFrozenAfter;
+  if (was_frozen && peers_.size() > 1) {
+    listens_until_ = now.monotonic + kHearsPeersWithin;
+    has_first_report_ = true;
+  }
   if (own < displaced_by_ || was_frozen) {
     displaced_by_ = {};
     returned_at_ = now.monotonic;
@@ -72,7 +78,11 @@ NodeStanding MasterDirectory::StandingOf(const std::string& node, const Peer& pe
   } else if (self != peers_.end() && self->second.region == peer.region) {
     standing.handicap.is_unable = false;
   } else {
+    // At a cold start no region invites clients yet, and one that was sent abroad would stay there.
+    const bool is_starting =
+        !own_.is_settled && self != peers_.end() && !regions_[self->second.region].is_drained;
     standing.handicap = {.is_unable = own_.handicap.is_isolated,
+                         .is_uninvited = own_.handicap.is_uninvited && is_starting,
                          .lacks_home = own_.handicap.lacks_home};
   }
   standing.handicap.is_uninvited |= regions_[peer.region].is_drained;
@@ -130,15 +140,28 @@ void MasterDirectory::Move(Instant now, const std::string& text, const std::stri
 
 MasterDirectory::Changes MasterDirectory::Decide(Moment now, Handicap own) {
   JudgeSelf(now, own);
+  if (now.monotonic < listens_until_) return {};
   const std::set<std::string> eligible = EligibleNodes();
   const bool has_guessed = std::exchange(has_first_report_, false);
+  // A hasty move must not pass over a node for a fault too brief to have cost it its own name.
+  std::set<std::string> tolerated = eligible;
+  for (const auto& [node, peer] : peers_) {
+    if (names_.at(node).master == node && !IsLeftAtOnce(node) &&
+        !StandingOf(node, peer).handicap.is_unable)
+      tolerated.insert(node);
+  }
   Changes changes;
   for (auto& [text, name] : names_) {
     const std::string best = FirstFor(name, eligible);
     const bool is_beaten = best != name.master;
-    if (HasHeld(is_beaten, now.monotonic, name.beaten_since) ||
-        (is_beaten && (has_guessed || IsLeftAtOnce(name.master))))
+    if (HasHeld(is_beaten, now.monotonic, name.beaten_since) || (is_beaten && has_guessed)) {
       Move(now.monotonic, text, best, changes);
+    } else if (is_beaten && IsLeftAtOnce(name.master)) {
+      const std::string next = FirstFor(name, tolerated);
+      const Instant doubted_since = next == best ? kNever : names_.at(next).beaten_since;
+      Move(now.monotonic, text, next, changes);
+      name.beaten_since = doubted_since;
+    }
   }
   if (now.monotonic >= sends_away_at_) {
     sends_away_at_ = kNever;
@@ -149,7 +172,8 @@ MasterDirectory::Changes MasterDirectory::Decide(Moment now, Handicap own) {
 
 std::map<std::string, std::string> MasterDirectory::Masters() const {
   std::map<std::string, std::string> masters;
-  for (const auto& [text, name] : names_) masters[text] = name.master;
+  const bool is_stale = decided_at_ < listens_until_;
+  for (const auto& [text, name] : names_) masters[text] = is_stale ? "" : name.master;
   return masters;
 }
 
