@@ -60,7 +60,7 @@ class BlobFilesTest : public testing::Test {
   std::int64_t Figure(const std::string& name) const {
     api::Report report("rocksdb_");
     disk_->Describe(report);
-    const auto is_named = [&](const api::Metric& one) { return one.name.ends_with(name); };
+    const auto is_named = [&](const api::Metric& one) { return one.name.ends_with('_' + name); };
     return std::ranges::find_if(report.metrics().metrics, is_named)->value;
   }
   void ExpectAllRows() const {

@@ -138,7 +138,9 @@ TEST(EvictionTest, ItLosesToAConcurrentWrite) {
 }
 
 TEST(EvictionTest, ASmallerSizeTakesEffectWithoutAWriteAndThenNothingIsRead) {
-  SimulatedCache cache(SimulatedCache::WithCache({.partition_bits = 4, .regions = 1}));
+  ClusterOptions options = SimulatedCache::WithCache({.partition_bits = 4, .regions = 1});
+  options.audit.rebuild.interval = std::chrono::hours(1);  // The scrubber would read all the time.
+  SimulatedCache cache(options);
   cache.Write(200);
   topology::Topology next = cache.s.topology();
   ++next.epoch.value;

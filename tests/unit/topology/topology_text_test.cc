@@ -129,7 +129,7 @@ TEST(TopologyTextTest, AnUnknownKeyIsAnsweredWithTheNearest) {
   EXPECT_EQ(
       MistakesAfter("weight: 50", "colour: red"),
       "f:8: node us-east-1: unknown key \"colour\"; the keys here are id, rack, weight, host, "
-      "listen, http, ring, client or redis\n");
+      "listen, http, ring, client, redis or sentinel\n");
 }
 
 TEST(TopologyTextTest, AFileWithoutASystemIsOfTheSandbox) {

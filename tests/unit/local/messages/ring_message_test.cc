@@ -394,11 +394,12 @@ TEST(MessagesTest, LivesThatLeaveNoNumbersAboveThemAreCorrupt) {
   EXPECT_FALSE(UnpackRingMessage(Pack(IncarnationMark{1, UINT64_MAX})));
 }
 
-// Without the last field that format 4 has added, a message is a whole one of format 3.
-std::size_t SizeInFormat3(RingMessage message) {
+// Without the last field that a format has added, a message is a whole one of the format before.
+std::size_t SizeInEarlierFormat(RingMessage message) {
   if (auto* const forward = std::get_if<Forward>(&message)) forward->for_sequencer = {};
   if (auto* const call = std::get_if<VoteCall>(&message)) call->vote.chain = {};
   if (auto* const call = std::get_if<BarrierCall>(&message)) call->scope = {};
+  if (auto* const bundle = std::get_if<Bundle>(&message)) bundle->addressee = {};
   return Pack(message).size();
 }
 
@@ -406,9 +407,9 @@ TEST(MessagesTest, DamagedBodiesAreCorrupt) {
   EXPECT_EQ(UnpackRingMessage("").error().code, ErrorCode::kCorrupt);
   for (const auto& [name, message] : Examples()) {
     const Bytes body = Pack(message);
-    const std::size_t size_in_format3 = SizeInFormat3(message);
+    const std::size_t earlier_size = SizeInEarlierFormat(message);
     for (std::size_t size = 1; size < body.size(); ++size) {
-      if (size == size_in_format3) continue;
+      if (size == earlier_size) continue;
       const Result<RingMessage> cut = UnpackRingMessage(ByteView(body).substr(0, size));
       ASSERT_FALSE(cut) << name << " cut at " << size;
       EXPECT_EQ(cut.error().code, ErrorCode::kCorrupt);
