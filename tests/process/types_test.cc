@@ -143,23 +143,30 @@ TEST_F(TypesTest, IncrementsCountOnceWhileNodesDie) {
   auto client =
       client::BlockingClient::Open(*topology, {.region = topology->FindRegion("us-east")->id});
   ASSERT_TRUE(client) << client.error().message;
-  std::atomic<bool> stop = false;
-  std::atomic<std::size_t> done = 0;
-  auto counted =
-      std::async(std::launch::async, [&] { return IncrementUntil(stop, **client, done); });
-  for (const char* node : {"us-east-1", "us-east-2", "us-east-3"}) {
-    for (const bool dies : {true, false}) {
-      const std::size_t goal = done + 500;
-      EXPECT_TRUE(Eventually([&] { return done >= goal; })) << done;
-      EXPECT_EQ(dies ? cluster_.Meridian({"dev", "kill", node}).code : 0, 0);
-      if (!dies) {
-        EXPECT_TRUE(cluster_.Up());
+  const auto interrupted = [&] {
+    return (*client)->Figures().lost + (*client)->Figures().timeouts;
+  };
+  std::int64_t expected = 0;
+  // A kill can fall between two batches, and then shows nothing.
+  for (int round = 0; round < 4 && interrupted() == 0; ++round) {
+    std::atomic<bool> stop = false;
+    std::atomic<std::size_t> done = 0;
+    auto counted =
+        std::async(std::launch::async, [&] { return IncrementUntil(stop, **client, done); });
+    for (const char* node : {"us-east-1", "us-east-2", "us-east-3"}) {
+      for (const bool dies : {true, false}) {
+        const std::size_t goal = done + 500;
+        EXPECT_TRUE(Eventually([&] { return done >= goal; })) << done;
+        EXPECT_EQ(dies ? cluster_.Meridian({"dev", "kill", node}).code : 0, 0);
+        if (!dies) {
+          EXPECT_TRUE(cluster_.Up());
+        }
       }
     }
+    stop = true;
+    expected += counted.get();
   }
-  stop = true;
-  const std::int64_t expected = counted.get();
-  EXPECT_GT((*client)->Figures().lost + (*client)->Figures().timeouts, 0U);
+  EXPECT_GT(interrupted(), 0U);
   const api::ClientAnswer last = (*client)->Increment("default", "visits", 0);
   ASSERT_EQ(last.status, api::Status::kOk) << last.message;
   EXPECT_EQ(last.values, std::vector<Bytes>{std::to_string(expected)});

@@ -20,7 +20,9 @@ Result<api::HomeBackupResult> ReadOpenHome(RegionCopies& nodes, const api::HomeB
   Result<api::HomeBackupResult> result = nodes.AskHome(step);
   const auto is_closed = [](const auto& database) { return database.second.is_being_restored; };
   if (!result || std::ranges::none_of(result->databases, is_closed)) return result;
-  return Fail(ErrorCode::kIo, result->refusal + ", or has yet to be; see `meridian home status`");
+  return Fail(ErrorCode::kIo, result->refusal +
+                                  ", or has yet to be; if that was interrupted, run the restore "
+                                  "again, and otherwise see `meridian home status`");
 }
 
 Result<SavedHome> SaveSnapshot(const BackupFolder& folder, const std::string& name,
