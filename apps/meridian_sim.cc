@@ -306,7 +306,7 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
                "the log of a home runs alone, without rings and clients, in a few milliseconds")
       ->excludes(homes, rebuilds, failovers);
   app.add_flag("--outages", arguments.outages,
-               "disks fill or hang and links saturate for long, and status has to say so")
+               "disks are full or hang and links saturate for long, and status has to say so")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log");
 }
