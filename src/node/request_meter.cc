@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "api/exchange.h"
+#include "api/perhaps_done.h"
+#include "api/request_rules.h"
 #include "base/overloaded.h"
 
 namespace meridian::node {
@@ -34,8 +36,20 @@ std::string_view LabelOf(const api::ManyKeysCommand& command) {
                     command);
 }
 
-void RequestMeter::Begin(Instant now, RequestTag tag, std::string_view operation) {
-  under_way_.emplace_hint(under_way_.end(), tag, UnderWay{operation, now});
+RequestTerms TermsOf(const api::KeyCommand& command) {
+  return {api::IsWrite(command),
+          std::chrono::milliseconds(api::OnKeyOf(command).options.timeout_ms)};
+}
+
+RequestTerms TermsOf(const api::ManyKeysCommand& command) {
+  const auto* const listing = std::get_if<api::ListKeys>(&command);
+  return {std::holds_alternative<api::Batch>(command),
+          std::chrono::milliseconds(listing == nullptr ? 0 : listing->timeout_ms)};
+}
+
+void RequestMeter::Begin(Instant now, RequestTag tag, std::string_view operation,
+                         RequestTerms terms) {
+  under_way_.emplace_hint(under_way_.end(), tag, UnderWay{operation, now, terms});
 }
 
 void RequestMeter::End(Instant now, const Answer& answer) {
@@ -45,7 +59,10 @@ void RequestMeter::End(Instant now, const Answer& answer) {
   if (answer.after == BatchId{}) {
     Count(now, request->second, status);
   } else {
-    waiting_.push_back({request->second, status, answer.after});
+    const Instant due =
+        std::max(now + kSyncPatience, request->second.began + request->second.terms.timeout);
+    waiting_.push_back({request->second, status, answer.after, answer.tag, due});
+    next_due_ = std::min(next_due_, due);
   }
   under_way_.erase(request);
 }
@@ -56,6 +73,26 @@ void RequestMeter::OnDurable(Moment now, BatchId up_to) {
     Count(now.monotonic, one.request, one.status);
     return true;
   });
+  if (waiting_.empty()) next_due_ = kNever;
+}
+
+std::vector<Answer> RequestMeter::TakeOverdue(Instant now) {
+  std::vector<Answer> failures;
+  if (now < next_due_) return failures;
+  next_due_ = kNever;
+  std::erase_if(waiting_, [&](const Waiting& one) {
+    if (one.due > now) {
+      next_due_ = std::min(next_due_, one.due);
+      return false;
+    }
+    api::ClientAnswer failure =
+        api::Refused(api::Status::kTimeout, "this node's disk did not sync in time; try again");
+    if (one.request.terms.may_write) api::MarkPerhapsDone(failure);
+    failures.push_back({one.tag, api::EncodeAnswer(failure), {}});
+    Count(now, one.request, failure.status);
+    return true;
+  });
+  return failures;
 }
 
 void RequestMeter::Count(Instant now, const UnderWay& request, api::Status status) {

@@ -6,6 +6,9 @@
 //
 //     meridian_node_request_duration_seconds_bucket{operation="put",le="0.005"} 1200
 //     meridian_node_requests_total{operation="put",status="ok"} 1210
+//
+// A disk that hangs or has run out syncs nothing. So an answer that has waited for it too long is
+// replaced by a failure.
 
 #pragma once
 
@@ -27,15 +30,28 @@ namespace meridian::node {
 std::string_view LabelOf(const api::KeyCommand& command);
 std::string_view LabelOf(const api::ManyKeysCommand& command);
 
+// How long an answer waits for its sync, unless its request has a longer timeout.
+inline constexpr Duration kSyncPatience = std::chrono::seconds(5);
+
+struct RequestTerms {
+  bool may_write = false;
+  Duration timeout{};
+};
+RequestTerms TermsOf(const api::KeyCommand& command);
+RequestTerms TermsOf(const api::ManyKeysCommand& command);
+
 class RequestMeter final : public local::Part {
  public:
   // Of reads and writes only.
-  void Begin(Instant now, RequestTag tag, std::string_view operation);
+  void Begin(Instant now, RequestTag tag, std::string_view operation, RequestTerms terms = {});
   // Answers to other requests are ignored.
   void End(Instant now, const Answer& answer);
 
   // Answers that waited for the disk leave.
   void OnDurable(Moment now, BatchId up_to) override;
+  // Returns a failure for each answer that has waited too long. It replaces that answer.
+  std::vector<Answer> TakeOverdue(Instant now);
+  Instant NextDeadline() const override { return next_due_; }
   void Describe(Moment now, api::Report& report) const override;
 
   // Of the last five to ten seconds; zero without requests.
@@ -49,11 +65,14 @@ class RequestMeter final : public local::Part {
   struct UnderWay {
     std::string_view operation;  // as its label says
     Instant began;
+    RequestTerms terms;
   };
   struct Waiting {
     UnderWay request;
     api::Status status = api::Status::kOk;
     BatchId after;
+    RequestTag tag;
+    Instant due;
   };
   struct Ended {
     std::array<std::uint64_t, kBounds.size() + 1> by_time{};
@@ -64,6 +83,7 @@ class RequestMeter final : public local::Part {
 
   std::map<RequestTag, UnderWay> under_way_;
   std::vector<Waiting> waiting_;  // answered, but not yet durable
+  Instant next_due_ = kNever;     // None of those is due earlier.
   RecentTimes recent_;
   std::map<std::string_view, Ended> ended_{{"get", {}}, {"put", {}}, {"delete", {}}};
 };

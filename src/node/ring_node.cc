@@ -331,14 +331,14 @@ void RingNode::Serve(Moment now, Request request) {
                  [&](api::KeyCommand& on_key) {
                    const auto* const step = api::WriteIn<api::Transact>(on_key);
                    if (step == nullptr || step->home_use != api::HomeUse::kBlocking) {
-                     meter_.Begin(now.monotonic, request.tag, LabelOf(on_key));
+                     meter_.Begin(now.monotonic, request.tag, LabelOf(on_key), TermsOf(on_key));
                    }
                    clients_.Serve(now, request.tag, std::move(on_key), std::move(request.exchange));
                  },
                  [&](api::ManyKeysCommand& many) {
                    // Waiting for a change is not slowness, by which fills would be throttled.
                    if (!std::holds_alternative<api::ReadChanges>(many)) {
-                     meter_.Begin(now.monotonic, request.tag, LabelOf(many));
+                     meter_.Begin(now.monotonic, request.tag, LabelOf(many), TermsOf(many));
                    }
                    clients_.ServeMany(now, request.tag, std::move(many));
                  },
@@ -411,6 +411,7 @@ void RingNode::EndTurn() {
   const std::vector<std::uint64_t> woken = replica_.open_votes().TakeWoken(now_.monotonic);
   if (!woken.empty()) Prefetched(now_, woken);
   clients_.Settle(now_);
+  for (Answer& failure : meter_.TakeOverdue(now_.monotonic)) turn_.Reply(std::move(failure));
   for (auto& [space, body] : clients_.homes().TakeNotifications())
     broadcasts_.Announce(now_, space, body);
   feed_.Push(now_, coordinator_.TakeMinted());

@@ -117,6 +117,24 @@ TEST_F(DriverTest, WhatWaitsForNothingLeavesInItsTurnAndTheRestWhenItsBatchIsDur
   EXPECT_EQ(driver_->held(), 0U);
 }
 
+TEST_F(DriverTest, ALaterAnswerReplacesOneThatWaitsForTheDisk) {
+  Start();
+  RequestTag last;
+  machine_.on_serve = [&](const Request& request) {
+    machine_.Reply(last = request.tag, request.body, machine_.Put());
+  };
+  Submit("first");
+  Submit("second");
+  RunReady();
+  machine_.on_receive = [&](const Message&) { machine_.Reply(last, "overdue"); };
+  driver_->Deliver({kPeer, kSelf, "wake"});
+  RunReady();
+  EXPECT_EQ(answers_, Words{"overdue"});
+  Commit(1);
+  EXPECT_EQ(answers_, (Words{"overdue", "first"}));
+  EXPECT_EQ(driver_->held(), 0U);
+}
+
 TEST_F(DriverTest, WhatWaitedIsReleasedInTheOrderOfBatchesThenOfOutput) {
   Start();
   std::uint64_t turn = 0;

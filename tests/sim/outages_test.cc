@@ -13,6 +13,10 @@ TEST(OutageSwarmTest, SeedsKeepThePromises) {
   }
 }
 
+TEST(OutageSwarmTest, AReadThatIsUnderWayWhenItsDiskRunsOutIsAnswered) {
+  EXPECT_THAT(RunSeed(2063, {.outages = true}).violations, testing::IsEmpty());
+}
+
 TEST(OutageSwarmTest, ASeedLeavesOneTrace) {
   EXPECT_EQ(RunSeed(1, {.outages = true}).trace_hash, RunSeed(1, {.outages = true}).trace_hash);
 }

@@ -249,6 +249,8 @@ void Driver::Dispatch(Output output) {
     }
   }
   for (Answer& answer : output.replies) {
+    Slot& slot = slots_.at(answer.tag.value & (kSlotsMax - 1));
+    if (std::exchange(slot.has_held_answer, answer.after > durable_)) DropHeldAnswer(answer.tag);
     if (answer.after <= durable_) {
       AnswerOut(std::move(answer));
     } else {
@@ -270,6 +272,17 @@ void Driver::Hold(BatchId after, std::variant<Message, Answer> output) {
     place = std::upper_bound(held_.begin(), held_.end(), after, later);
   }
   held_.insert(place, {after, std::move(output)});
+}
+
+// A later answer to a request replaces one that still waits for the disk.
+void Driver::DropHeldAnswer(RequestTag tag) {
+  const auto held = std::ranges::find_if(held_, [&](const Held& one) {
+    const auto* const answer = std::get_if<Answer>(&one.output);
+    return answer != nullptr && answer->tag == tag;
+  });
+  MERIDIAN_CHECK(held != held_.end());
+  held_bytes_ -= SizeOf(held->output);
+  held_.erase(held);
 }
 
 void Driver::SendOut(Message message) {

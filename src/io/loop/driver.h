@@ -132,6 +132,7 @@ class Driver {
     RequestTag tag;
     Answered answered;
     ByteBudget::Share share;
+    bool has_held_answer = false;
   };
   struct Held {
     BatchId after;
@@ -150,6 +151,7 @@ class Driver {
   void Dispatch(Output output);
   void Hold(BatchId after, std::variant<Message, Answer> output);
   void SendOut(Message message);
+  void DropHeldAnswer(RequestTag tag);
   void AnswerOut(Answer answer);
   void Flush();
   void ArmTimer();

@@ -234,6 +234,10 @@ void SimProcess::Perform(Output output) {
     hold_or_send(outgoing.after, std::move(outgoing.message));
   }
   for (Answer& answer : output.replies) {
+    std::erase_if(held_, [&](const Held& held) {
+      const auto* const replaced = std::get_if<Answer>(&held.output);
+      return replaced != nullptr && replaced->tag == answer.tag;
+    });
     const BatchId after = answer.after;
     hold_or_send(after, std::move(answer));
   }

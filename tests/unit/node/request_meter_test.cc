@@ -76,5 +76,24 @@ TEST(RequestMeterTest, AnAnswerThatWaitsForTheDiskTakesUntilItIsDurable) {
   EXPECT_EQ(MetricOf(meter, "request_duration_seconds", "put").value, 2'000);
 }
 
+TEST(RequestMeterTest, AnAnswerThatWaitsTooLongForTheDiskFailsOnce) {
+  RequestMeter meter;
+  const Instant start = Micros(0).monotonic;
+  meter.Begin(start, {1}, "get", TermsOf(api::KeyCommand(api::Get{})));
+  meter.Begin(start, {2}, "put", TermsOf(api::KeyCommand(api::Put{})));
+  meter.Begin(start, {3}, "get", {.timeout = 2 * kSyncPatience});
+  for (const std::uint64_t tag : {1U, 2U, 3U}) meter.End(start, Answered(tag, api::Status::kOk, 7));
+  EXPECT_TRUE(meter.TakeOverdue(start + kSyncPatience - microseconds(1)).empty());
+  const std::vector<Answer> failures = meter.TakeOverdue(meter.NextDeadline());
+  ASSERT_EQ(failures.size(), 2U);
+  EXPECT_FALSE(api::DecodeAnswer(failures[0].body)->maybe);
+  EXPECT_TRUE(api::DecodeAnswer(failures[1].body)->maybe);
+  EXPECT_EQ(meter.NextDeadline(), start + 2 * kSyncPatience);
+  meter.OnDurable(Micros(6'000'000), {7});
+  EXPECT_EQ(MetricOf(meter, "requests_total", "get", "timeout").value, 1);
+  EXPECT_EQ(MetricOf(meter, "requests_total", "get", "ok").value, 1);
+  EXPECT_EQ(meter.NextDeadline(), kNever);
+}
+
 }  // namespace
 }  // namespace meridian::node
