@@ -106,6 +106,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.cpu_clock = [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); };
   options.hints.bytes_max = arguments.hints_mb << 20;
   const io::MemoryPlan plan = io::PlanMemory(arguments.memory_bytes);
+  options.memory_bytes = arguments.memory_bytes;
   options.row_cache_bytes = plan.row_cache_bytes;
   options.coordinator.bytes_max = options.batch_answers_bytes_max = 2 * plan.queue_bytes;
   options.parked_messages_bytes_max = plan.queue_bytes / 2;
@@ -197,7 +198,7 @@ auto OpenClientPort(Process& process, const topology::Topology& topology,
   io::ClientPort::Options port{topology.system, topology.epoch,
                                ZmqEndpoint(process.ListenAt(topology, node.client))};
   port.unsent_max = 2 * connections.queue_bytes;
-  port.client_unsent_max = std::min(port.client_unsent_max, connections.queue_bytes);
+  port.client_unsent_max = connections.queue_bytes;
   port.keys = process.client_keys();
   port.check = process.token_check();
   port.refused = [&process](const std::string& who, const std::string& why) {
@@ -403,6 +404,7 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? 0 : meridian::apps::kCannotStart;
   }
+  arguments.connections.memory_bytes = arguments.memory_bytes;
   arguments.connections.queue_bytes = meridian::io::PlanMemory(arguments.memory_bytes).queue_bytes;
   return meridian::apps::Main(arguments);
 }

@@ -11,7 +11,7 @@ set(MERIDIAN_SLOW_BINARIES process_tests cost_tests)
 # These cases of each binary are slow, and begin before the others.
 set(MERIDIAN_LONG_CASES_process_tests "LivenessTest.*")
 # The first tier keeps the written scenarios with small stores, and of the swarm's six shards the first two.
-set(MERIDIAN_LONG_CASES_sim_tests "PlantedBug*" "*SeedsTest.*" "KeyLedgerTest.*"
+set(MERIDIAN_LONG_CASES_sim_tests "PlantedBug*" "*SeedsTest.*" "KeyLedgerTest.*" "LargeValuesTest.*"
     "RedisSwarmTest.*" "RebuildSwarmTest.*" "RefillSwarmTest.*" "FailoverSwarmTest.*"
     "*RefillRateTest.*" "RefillCostTest.*" "RefillFaultsTest.*" "OutageSwarmTest.*" "EvictionSwarmTest.*"
     "Shard/SwarmTest.*/2" "Shard/SwarmTest.*/3" "Shard/SwarmTest.*/4" "Shard/SwarmTest.*/5")

@@ -9,12 +9,14 @@
 #include <nlohmann/json.hpp>
 
 #include "api/admin_event.h"
+#include "api/request_rules.h"
 #include "base/printable.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
 #include "io/process/signals.h"
 #include "io/security/certificate.h"
 #include "topology/databases.h"
+#include "topology/size_settings.h"
 #include "topology/topology_text.h"
 #include "wiring/listen_address.h"
 #include "wiring/system_map.h"
@@ -33,8 +35,7 @@ constexpr std::size_t kPartForUnauthenticated = 16;
 constexpr std::size_t kFewConnections = 1024;
 // Each peer of the region takes a socket, and two more for its monitor.
 constexpr int kZmqSocketsMax = 8192;
-constexpr std::size_t kPeerQueueBytesLeast = std::size_t{8} << 20;  // A row with siblings fits.
-constexpr std::size_t kBodiesBytesLeast = std::size_t{24} << 20;    // A batch's results fit.
+constexpr std::size_t kBodiesBytesLeast = std::size_t{24} << 20;  // A batch's results fit.
 
 constexpr auto kLookAtKeys = std::chrono::seconds(2);
 constexpr auto kWarnBefore = std::chrono::days(30);
@@ -159,6 +160,7 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
       log_(std::move(name)),
       connections_max_(connections.connections_max),
       queue_bytes_(connections.queue_bytes),
+      memory_bytes_(connections.memory_bytes),
       sentinel_names_(std::move(connections.sentinel_names)),
       connection_loops_(loop_, connections.threads, queue_bytes_),
       zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
@@ -203,7 +205,8 @@ bool Process::OpenRing(const topology::Topology& file, const topology::Ring& rin
   ring_peers_->SetInForce(RingPeers(ring));
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
                                ZmqEndpoints(ring_peers_->ToDial())};
-  options.queue_bytes_max = std::max(queue_bytes_ / 4, kPeerQueueBytesLeast);
+  options.queue_bytes_max =
+      CommandLimits{.growth = CommandLimits::GrowthAt(memory_bytes_)}.peer_queue_bytes();
   // A frame has about a MiB, unless it holds a larger row.
   options.frames_received_max = static_cast<int>(queue_bytes_ >> 20);
   options.keys = ring_keys_;
@@ -250,8 +253,18 @@ void Process::PublishView(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
   served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring),
                     AdviceForAHome(topology, ring.self().region),
-                    api::WitnessesFor(topology, ring.self().region)});
+                    api::WitnessesFor(topology, ring.self().region),
+                    api::LimitsIn(ring, memory_bytes_)});
   if (role_ == Role::kNode) steering_.Follow(ring);
+  WarnOfSmallBudget(topology.limits);
+}
+
+void Process::WarnOfSmallBudget(const topology::Limits& limits) {
+  if (std::exchange(judged_value_bytes_, limits.value_bytes) == limits.value_bytes) return;
+  if (CommandLimits::GrowthAt(memory_bytes_) >= CommandLimits::GrowthForValue(limits.value_bytes))
+    return;
+  log_.Write(Severity::kWarning, "this node has --memory " + std::to_string(memory_bytes_ >> 20) +
+                                     "M, but " + NoteOnBudget(limits));
 }
 
 void Process::FollowView(const topology::Ring& ring) {
@@ -447,7 +460,8 @@ bool Process::OpenSentinel(const topology::Address& own, io::redis::RedisOptions
   options.port = own.port;
   options.is_sentinel = true;
   options.history = nullptr;
-  options.value_bytes_max = options.backlog_bytes_max = std::size_t{64} << 10;
+  options.limits = [] { return CommandLimits{.value_bytes = std::size_t{64} << 10}; };
+  options.backlog_bytes_max = std::size_t{64} << 10;
   options.bytes_max = options.all_backlogs_bytes_max = std::size_t{4} << 20;
   sentinel_ = std::make_unique<io::redis::RedisServer>(
       connection_loops_, std::move(options), serve, [] { return std::vector<redis::Database>(); },
@@ -468,7 +482,10 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Node
   options.gate = &steering_.gate();
   options.exposure = security_.exposure;
   options.is_tls_optional = security_.is_redis_tls_optional;
-  options.value_bytes_max = topology.limits.value_bytes;
+  options.limits = [this] { return served_view_.Get()->limits; };
+  options.on_over_limit = [this](const std::string& who, const std::string& why) {
+    refusals_.Tell("redis", who, why);
+  };
   options.connections_max = ConnectionsMax("the Redis protocol");
   options.bytes_max = std::min(options.bytes_max, 9 * queue_bytes_);
   options.large_requests_bytes_max = queue_bytes_ / 4;
@@ -507,7 +524,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   options.host = own.host;
   options.port = own.port;
   options.exposure = security_.exposure;
-  options.value_bytes_max = topology.limits.value_bytes;
+  extras.limits = [this] { return served_view_.Get()->limits; };
   options.bodies_bytes_max = std::max(queue_bytes_, kBodiesBytesLeast);
   options.file_bytes_max = topology::kTopologyBytesMax;
   options.connections_max = ConnectionsMax("HTTP");

@@ -65,6 +65,7 @@ struct ConnectionOptions {
   unsigned threads = 0;                // With none, the deciding thread serves the connections too.
   std::size_t connections_max = 1024;  // HTTP may have so many, and Redis as many.
   std::size_t queue_bytes = std::size_t{64} << 20;  // See io::MemoryPlan.
+  std::uint64_t memory_bytes = UINT64_MAX;          // A gateway has no budget.
   std::vector<std::string> sentinel_names{"mymaster"};
 };
 
@@ -130,8 +131,10 @@ class Process {
     io::SystemMap map;
     std::string home_advice;
     std::vector<api::Witness> witnesses;
+    CommandLimits limits;
   };
 
+  void WarnOfSmallBudget(const topology::Limits& limits);
   bool OpenSentinel(const topology::Address& own, io::redis::RedisOptions options,
                     const io::ServeExchange& serve);
   std::optional<io::ServerAccess> RedisAccessOf(const std::string& door);
@@ -163,6 +166,8 @@ class Process {
   io::HistorySampler sampler_{loop_, history_};
   const std::size_t connections_max_;
   const std::size_t queue_bytes_;
+  const std::uint64_t memory_bytes_;
+  std::size_t judged_value_bytes_ = 0;
   const std::vector<std::string> sentinel_names_;
   ClientSteering steering_{log_};
   io::Published<ServedView> served_view_;

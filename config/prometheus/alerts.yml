@@ -349,3 +349,12 @@ groups:
             A clock in {{ $labels.region }} is at least {{ $value | humanizeDuration }} from that of
             Prometheus.
           runbook: docs/runbooks/a-clock-is-wrong.md
+
+      - alert: MeridianCommandsOverLimit
+        expr: sum by (region) (increase(meridian_redis_over_limit_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Redis commands in {{ $labels.region }} are refused at a limit, which their library may
+            hide.
+          runbook: docs/limits.md

@@ -555,3 +555,19 @@ tests:
               summary: No region is known to have a good backup.
               runbook: docs/backup.md
       - {alertname: MeridianNoBackup, eval_time: 22m}
+
+  # One command is refused after five minutes.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_redis_over_limit_total{region="us-east",process="us-east-1"}'
+        values: 0x4 1x20
+    alert_rule_test:
+      - {alertname: MeridianCommandsOverLimit, eval_time: 4m}
+      - alertname: MeridianCommandsOverLimit
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east}
+            exp_annotations:
+              summary: Redis commands in us-east are refused at a limit, which their library may hide.
+              runbook: docs/limits.md
+      - {alertname: MeridianCommandsOverLimit, eval_time: 20m}

@@ -22,4 +22,4 @@ namespaces:
   packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 0
   db: {id: 100, placement: here, databases: 1-15}
 
-limits: {key_bytes: 1024, value_bytes: 1048576}
+limits: {key_bytes: 16384, value_bytes: 16777216}

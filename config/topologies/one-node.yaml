@@ -42,4 +42,4 @@ namespaces:
   db: {id: 100, placement: everywhere, databases: 0-15}
 
 # The largest key and value a write may have; beyond them it is answered with 413.
-limits: {key_bytes: 1024, value_bytes: 1048576}
+limits: {key_bytes: 16384, value_bytes: 16777216}

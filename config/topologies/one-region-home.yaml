@@ -24,4 +24,4 @@ namespaces:
   default: {id: 1, placement: here, policy: siblings, durability: sync}
   db: {id: 100, placement: queues, databases: 0-15}
 
-limits: {key_bytes: 1024, value_bytes: 1048576}
+limits: {key_bytes: 16384, value_bytes: 16777216}

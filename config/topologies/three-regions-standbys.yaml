@@ -53,7 +53,7 @@ namespaces:
   packages: {id: 2, placement: everywhere, allow_flush: true, policy: lww}  # Redis database 16
   db: {id: 100, placement: queues, databases: 0-15}
 
-limits: {key_bytes: 1024, value_bytes: 1048576}
+limits: {key_bytes: 16384, value_bytes: 16777216}
 
 # Messages published in a home's databases reach all regions. With this line, those of all others do.
 # pubsub: global

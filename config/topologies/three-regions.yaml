@@ -74,7 +74,7 @@ namespaces:
 
 # The largest key and value a write may have; beyond them it is answered with 413.
 # held_percent (10), or held_bytes: what a disk keeps for a region that is out of reach (docs/operations.md).
-limits: {key_bytes: 1024, value_bytes: 1048576}
+limits: {key_bytes: 16384, value_bytes: 16777216}
 
 # The cap of a link in Mbit/s, for each direction, or a pause of its merged rows (docs/operations.md).
 # links:

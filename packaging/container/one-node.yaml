@@ -1,6 +1,7 @@
 # What a container runs when it is given no command: one node, whose Redis databases have a home.
 system: meridian
 epoch: 1
+limits: {key_bytes: 16384, value_bytes: 16777216}
 
 regions:
   local:

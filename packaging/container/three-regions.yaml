@@ -4,6 +4,7 @@
 #   redis: {host: 127.0.0.1, port: 6380, listen: 6379}, sentinel: {host: 127.0.0.1, port: 26380, listen: 26379}
 system: meridian-regions
 epoch: 1
+limits: {key_bytes: 16384, value_bytes: 16777216}
 
 regions:
   us-east:

@@ -9,6 +9,7 @@ sentinel: true
 topology:
   system: shop
   epoch: 1
+  limits: {key_bytes: 16384, value_bytes: 16777216}
   placements:
     everywhere: {id: 1, replicas: {us-east: 3, eu-west: 3, ap-south: 3}}
     queues: {id: 2, replicas: {us-east: 3, eu-west: 3, ap-south: 3}, home: us-east, survives: region}

@@ -237,8 +237,6 @@ struct Expire : OnKey {
 // are those of api/home_program.h.
 struct Transact : OnKey {
   static constexpr std::uint8_t kNumber = 0x6c;
-  static constexpr std::size_t kBytesMax = 8
-                                           << 20;  // of the program, and of what it reads or writes
 
   std::vector<Bytes> more_keys;  // that it is likely to need
   Bytes program;

@@ -9,7 +9,6 @@ namespace {
 
 // No HomeProgram begins with this byte.
 constexpr std::uint8_t kBackupStepMark = 0x80;
-constexpr std::size_t kBackupStepBytesMax = std::size_t{18} << 20;
 constexpr std::uint32_t kBackupStepTimeoutMs = 8000;
 constexpr std::size_t kRestoredRowsMax = 2000;
 constexpr std::size_t kRestoredBytesMax = std::size_t{1} << 20;
@@ -30,10 +29,6 @@ bool IsHomeBackupStep(const Transact& step) {
 
 Result<HomeBackupStep> HomeBackupStepIn(const Transact& step) {
   return DecodeVersioned<HomeBackupStep>(kBackupStepMark, step.program);
-}
-
-std::size_t ProgramBytesMaxOf(const Transact& step) {
-  return IsHomeBackupStep(step) ? kBackupStepBytesMax : Transact::kBytesMax;
 }
 
 Result<HomeBackupResult> ReadHomeSnapshot(const AskHome& ask, NamespaceId any_space,

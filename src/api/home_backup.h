@@ -120,8 +120,6 @@ struct HomeBackupResult {
 Transact HomeStepOf(const std::string& space, const HomeBackupStep& step);
 bool IsHomeBackupStep(const Transact& step);
 Result<HomeBackupStep> HomeBackupStepIn(const Transact& step);
-// A step of a restore has room for the largest row.
-std::size_t ProgramBytesMaxOf(const Transact& step);
 
 // Returns what the home has answered, after as many tries as its caller cares for.
 using AskHome = std::function<Result<HomeBackupResult>(const HomeBackupStep&)>;

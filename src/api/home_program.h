@@ -40,6 +40,8 @@ enum class HomeTask : std::uint8_t {
   // The sequencer's node sends these two itself. They go on from the cursor, and have no receipts.
   kSweep,       // It expires the named keys first.
   kReturnPops,  // It puts back what has been owed for too long.
+  // A probe goes on waiting, without its words. The cursor is the number of that probe's result.
+  kRenew,
 };
 
 struct HomeProgram {
@@ -57,7 +59,7 @@ struct HomeProgram {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor, audited_flushes);
-    codec::Require(task <= HomeTask::kReturnPops, "unknown task");
+    codec::Require(task <= HomeTask::kRenew, "unknown task");
   }
 };
 

@@ -20,11 +20,8 @@ constexpr std::int64_t kIncrementMax = std::int64_t{1} << 53;  // what JSON has 
 constexpr std::size_t kElementOverhead = 3;  // what FieldElement puts around a name
 
 std::optional<ClientAnswer> KeySizeObjection(const topology::Limits& limits, const Bytes& key) {
-  if (key.empty()) return Refused(Status::kBadRequest, "the key is empty; give one");
   if (key.size() <= limits.key_bytes) return std::nullopt;
-  return Refused(Status::kTooLarge, "the key has " + std::to_string(key.size()) +
-                                        " bytes; at most " + std::to_string(limits.key_bytes) +
-                                        " are allowed");
+  return Refused(Status::kTooLarge, KeyTooLarge(key.size(), limits.key_bytes));
 }
 
 std::size_t ValueBytesOf(const KeyCommand& command) {
@@ -182,9 +179,8 @@ Objected WriteIfObjection(const WriteIf& write) {
 }
 
 Objected TransactObjection(const Transact& transact) {
-  if (transact.ProgramBytes() > ProgramBytesMaxOf(transact) ||
-      transact.more_keys.size() > kPageMax) {
-    return Refused(Status::kTooLarge, "a transaction has at most 8 MiB and 10,000 keys");
+  if (transact.more_keys.size() > kPageMax) {
+    return Refused(Status::kTooLarge, OverLimit("a transaction has at most 10,000 keys"));
   }
   if (!SuitsOrdering(transact.options)) {
     return BadRequest("a transaction is always at local_quorum or global_quorum; leave w out");
@@ -270,18 +266,46 @@ ClientAnswer Refused(Status status, std::string message) {
   return answer;
 }
 
+CommandLimits LimitsIn(const topology::Ring& ring, std::uint64_t budget_bytes) {
+  const topology::Limits& stated = ring.topology().limits;
+  const bool may_grow = ring.Supports(Capability::kLargeCommands);
+  return {stated.key_bytes, stated.value_bytes,
+          may_grow ? CommandLimits::GrowthAt(budget_bytes) : 0, !may_grow};
+}
+
+std::size_t CarriedBytesOf(const KeyCommand& command) {
+  const auto* const step = WriteIn<Transact>(command);
+  return step != nullptr ? step->ProgramBytes() : ValueBytesOf(command);
+}
+
+std::optional<ClientAnswer> EmptyKeyObjection(const Bytes& key) {
+  return key.empty() ? BadRequest("the key is empty; give one") : std::nullopt;
+}
+
+// A step of a restore is as large as the row that was saved.
+std::optional<ClientAnswer> BudgetObjection(const CommandLimits& limits,
+                                            const KeyCommand& command) {
+  const auto* const step = WriteIn<Transact>(command);
+  if (CarriedBytesOf(command) <= limits.word_bytes() ||
+      (step != nullptr && IsHomeBackupStep(*step)))
+    return std::nullopt;
+  return Refused(Status::kTooLarge, limits.Exceeded("a command or transaction has at most " +
+                                                    MebibytesText(limits.word_bytes())));
+}
+
 std::optional<ClientAnswer> SizeObjection(const topology::Limits& limits,
                                           const KeyCommand& command) {
   if (auto objection = KeySizeObjection(limits, OnKeyOf(command).key)) return objection;
   const std::size_t name_bytes = OnKeyOf(command).element.size();
   if (name_bytes > limits.key_bytes + kElementOverhead) {
-    return Refused(Status::kTooLarge, "the name of the member or field is too long; at most " +
-                                          std::to_string(limits.key_bytes) + " bytes are allowed");
+    return Refused(Status::kTooLarge,
+                   OverLimit("the name of the member or field is too long; at most " +
+                                 std::to_string(limits.key_bytes) + " bytes are allowed",
+                             "see limits.key_bytes in the topology"));
   }
   const std::size_t bytes = ValueBytesOf(command);
   if (bytes <= limits.value_bytes) return std::nullopt;
-  return Refused(Status::kTooLarge, "the value has " + std::to_string(bytes) + " bytes; at most " +
-                                        std::to_string(limits.value_bytes) + " are allowed");
+  return Refused(Status::kTooLarge, ValueTooLarge(bytes, limits.value_bytes));
 }
 
 std::optional<ClientAnswer> PageObjection(std::uint32_t limit) {
@@ -292,6 +316,7 @@ std::optional<ClientAnswer> PageObjection(std::uint32_t limit) {
 
 std::optional<ClientAnswer> KeyObjection(const topology::Ring& ring, const std::string& space,
                                          const Bytes& key) {
+  if (key.empty() && !ring.Supports(Capability::kLargeCommands)) return EmptyKeyObjection(key);
   if (auto objection = KeySizeObjection(ring.topology().limits, key)) return objection;
   return SpaceObjection(ring, space);
 }

@@ -7,17 +7,27 @@
 
 #include "api/answer.h"
 #include "api/command.h"
+#include "base/command_limits.h"
 #include "topology/ring.h"
 
 namespace meridian::api {
 
 ClientAnswer Refused(Status status, std::string message);
 
+// Returns the limits of a node with this memory budget.
+CommandLimits LimitsIn(const topology::Ring& ring, std::uint64_t budget_bytes);
+// Returns the size of its value or its program.
+std::size_t CarriedBytesOf(const KeyCommand& command);
+
 // Each says what is wrong, as the answer; nothing when all is well.
 //
 // With the sizes of key and value.
 std::optional<ClientAnswer> SizeObjection(const topology::Limits& limits,
                                           const KeyCommand& command);
+// With an empty key, which only Redis clients may use.
+std::optional<ClientAnswer> EmptyKeyObjection(const Bytes& key);
+// With what it carries, for a node with these limits.
+std::optional<ClientAnswer> BudgetObjection(const CommandLimits& limits, const KeyCommand& command);
 // With a key and its namespace, which has to be held in this region.
 std::optional<ClientAnswer> KeyObjection(const topology::Ring& ring, const std::string& space,
                                          const Bytes& key);

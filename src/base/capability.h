@@ -28,12 +28,16 @@ enum class Capability : std::uint8_t {
   kBlobFiles,           // Large values are stored beside the table files.
   kHyperLogLogs,
   kHomes,  // This includes lists, streams, global Pub/Sub and placements without replicas.
-  kQuietFormatGossip,  // Nodes do not poll their peers for a later format.
-  kPageStreams,        // Pages come in streams, skip unchanged leaves, and serve large backlogs.
-  kLinkSettings,       // A topology caps and pauses links, and names the source of a new region.
-  kHealthNotices,      // Nodes tell all of their health, and work moves to those that are fitter.
-  kAddressedRows,      // The rows of a home with a log name the start of their receiver.
-  kEviction,           // A placement can be a cache.
+  kQuietFormatGossip,   // Nodes do not poll their peers for a later format.
+  kPageStreams,         // Pages come in streams, skip unchanged leaves, and serve large backlogs.
+  kLinkSettings,        // A topology caps and pauses links, and names the source of a new region.
+  kHealthNotices,       // Nodes tell all of their health, and work moves to those that are fitter.
+  kAddressedRows,       // The rows of a home with a log name the start of their receiver.
+  kEviction,            // A placement can be a cache.
+  kNumberedBroadcasts,  // A node's peers notice when they have missed one of its Pub/Sub messages.
+  kLargeCommands,       // Limits grow with the memory budget, and a key may be empty.
+  kPagedValues,         // A home keeps a large value in a page, and not in its key's row.
+  kRenewedWaits,        // A blocked command goes on waiting without naming its keys again.
 };
 
 // Returns the first format that has the capability.
@@ -58,7 +62,11 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kLinkSettings:
     case Capability::kHealthNotices:
     case Capability::kAddressedRows:
-    case Capability::kEviction: return 5;
+    case Capability::kEviction:
+    case Capability::kNumberedBroadcasts:
+    case Capability::kLargeCommands:
+    case Capability::kPagedValues:
+    case Capability::kRenewedWaits: return 5;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

@@ -99,6 +99,7 @@ struct Request {
   std::shared_ptr<api::Exchange> exchange{};
 };
 
+// A second answer to a request is allowed while the first waits for its batch, and replaces it.
 struct Answer {
   RequestTag tag;
   Bytes body;                                 // a ClientAnswer of api/answer.h

@@ -28,14 +28,6 @@ std::string ReplaceEach(ByteView text, char symbol, ByteView replacement) {
 
 }  // namespace
 
-std::string FormatCount(std::uint64_t count) {
-  std::string text = std::to_string(count);
-  for (auto at = static_cast<std::ptrdiff_t>(text.size()) - 3; at > 0; at -= 3) {
-    text.insert(static_cast<std::size_t>(at), ",");
-  }
-  return text;
-}
-
 std::string FormatNumber(double number, int digits) {
   char text[64];
   std::snprintf(text, sizeof text, "%.*f", digits, number);

@@ -13,12 +13,12 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/count_text.h"
 #include "base/time.h"
 #include "cli/color.h"
 
 namespace meridian::cli {
 
-std::string FormatCount(std::uint64_t count);
 std::string FormatBytes(std::uint64_t bytes);
 std::string FormatDuration(Duration duration);
 // With so many digits after the point.

@@ -72,6 +72,7 @@ Bytes EncodeCall(const CallCommand& command) {
 // A node says the same, but of what is far too large it does not read more than the beginning: it
 // ends the connection, and every other call on it.
 std::optional<ClientAnswer> TooLarge(const topology::Limits& limits, const KeyCommand& command) {
+  if (auto objection = api::EmptyKeyObjection(api::OnKeyOf(command).key)) return objection;
   if (auto objection = api::SizeObjection(limits, command)) return objection;
   const std::size_t bytes = api::ContextOf(command).size();
   if (bytes <= kContextBytesMax) return std::nullopt;

@@ -94,6 +94,7 @@ void Copy::Apply(const Entry& entry, Source source) {
     std::size_t bytes = 2 * SizeOf(entry);
     record.replaced.emplace();
     for (const Change& change : entry.changes) {
+      if (bytes > kUndoableBytesMax) break;
       const std::optional<Bytes>& value = record.replaced->emplace_back(rows_.Read(change.row));
       bytes += value ? value->size() : 0;
     }

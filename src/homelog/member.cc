@@ -70,6 +70,7 @@ void Member::Receive(Instant now, Message message) {
     } else if (memory_.Leads(own)) {
       peer.progress.OnReport(now, from, own);
       Commit();
+      if (!peer.notes.echo.empty()) CountEchoes();
     }
   }
   if (is_new) newly_heard_.push_back(from.copy.region);
@@ -202,6 +203,7 @@ void Member::FollowRole(Instant now, const StepResult& result) {
   Memory& memory = memory_;
   const State& own = memory.state = result.state;
   memory.has_rows = result.has_rows;
+  if (result.followed.index != 0) memory.followed = result.followed;
   if (result.is_new_reign) {
     memory.reign_began = now;
     if (!own.is_home) memory.heard_home_at = now;
@@ -216,7 +218,7 @@ void Member::FollowRole(Instant now, const StepResult& result) {
     memory.led_since = now;
     memory.committed = memory.released = memory.awaited = 0;
     memory.written.clear();
-    memory.leased_at = memory.moves_until = memory.stands_until = kLongAgo;
+    memory.leased_at = memory.echoed_at = memory.moves_until = memory.stands_until = kLongAgo;
     memory.handed_over_at = kNever;
     for (auto& [region, peer] : memory.peers) {
       peer.progress = Progress(own.last.at.index - (result.written ? 1 : 0));
@@ -224,7 +226,7 @@ void Member::FollowRole(Instant now, const StepResult& result) {
   }
   if (own.last.heir != RegionId{}) memory.handed_over_at = std::min(memory.handed_over_at, now);
   if (result.written) memory.written.emplace_back(result.written->header.at.index, result.ran_at);
-  while (!memory.written.empty() && now - memory.written.front().second >= kLease) {
+  while (!memory.written.empty() && now - memory.written.front().second >= kLeaseByEchoes) {
     memory.written.pop_front();
   }
   Commit();
@@ -300,6 +302,24 @@ void Member::Commit() {
   }
 }
 
+// An echo keeps its standby from voting for as long as a held entry does. That needs an entry of
+// this term there, because a log that ends with an earlier handover may vote at any time.
+void Member::CountEchoes() {
+  const State& own = memory_.state;
+  for (const auto& beat : memory_.written) {
+    const auto has_heard = [&](CopyId voter) {
+      const auto peer = memory_.peers.find(voter.region);
+      if (peer == memory_.peers.end()) return voter == own.id;
+      const Standing& theirs = peer->second.standing;
+      return theirs.copy == voter && theirs.condition == Condition::kComplete &&
+             theirs.promised == own.promised && theirs.last.term == own.promised &&
+             peer->second.notes.echo.index >= beat.first;
+    };
+    if (!own.last.voters.IsMajority(has_heard)) return;
+    memory_.echoed_at = std::max(memory_.echoed_at, beat.second);
+  }
+}
+
 // A request that writes nothing waits for the next entry, which shows that this was still the home.
 Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands) const {
   Logged logged;
@@ -320,6 +340,9 @@ void Member::OnLogged(Instant now, const Logged& logged) {
   }
   if (!logged.entry || logged.entry->header.at.term != own.promised) return;
   if (logged.entry->header.at.index > own.last.at.index) own.last = logged.entry->header;
+  if (SizeOf(*logged.entry) > memory_.settings.usual_entry_bytes ||
+      logged.entry->changes.size() > memory_.settings.usual_entry_rows)
+    memory_.large_entry_at = now;
   for (const auto& [region, peer] : memory_.peers) Offer(now, region, *logged.entry);
   Commit();
 }
@@ -333,13 +356,18 @@ Message Member::MessageTo(RegionId region, Message::Kind kind) const {
   const State& own = memory_.state;
   const Standing& theirs = memory_.peers.at(region).standing;
   const Notes& notes = memory_.settings.notes;
+  const Position& followed = memory_.followed;
+  const bool echoes =
+      memory_.settings.echoes_beats && followed.term == own.promised && followed > own.last.at;
   return {kind,
           {own.id, own.serial, own.condition, memory_.has_rows, own.promised, own.is_home,
            own.last.at, own.last.time_ms, own.cursor},
           theirs.copy,
           theirs.last.index,
           {},
-          own.condition == Condition::kBlank ? notes : Notes{notes.fitness}};
+          own.condition == Condition::kBlank
+              ? notes
+              : Notes{notes.fitness, {}, {echoes ? followed.index : 0}}};
 }
 
 void Member::Send(RegionId region, Message::Kind kind, bool is_beat) {

@@ -82,6 +82,7 @@ class Member {
   void Ship(Instant now, const StepResult& result);
   void Offer(Instant now, RegionId region, const Entry& entry);
   void Commit();
+  void CountEchoes();
   Instant StepDueAtHome(Instant now) const;
 
   Memory memory_;

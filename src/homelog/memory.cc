@@ -30,6 +30,13 @@ bool HasSettledVoters(const Memory& memory, const State& own) {
          memory.CommittedOf(own) >= std::max(own.last.voters.since, own.history.FirstOfLastTerm());
 }
 
+bool HasLease(const Memory& memory, Instant now, const State& own) {
+  if (!memory.Leads(own)) return false;
+  if (now - memory.leased_at < kLease) return true;
+  return now - memory.echoed_at < kLease && HasSettledVoters(memory, own) &&
+         now - std::min(memory.leased_at, memory.large_entry_at) < kLeaseByEchoes;
+}
+
 // Returns null unless the region has spoken since it heard of the present voters. An earlier report
 // may be of a copy that is gone.
 const Peer* FreshPeer(const Memory& memory, Instant now, const State& own, RegionId region) {
@@ -145,7 +152,7 @@ std::optional<Refusal> Memory::RefusalOf(Instant now, const State& own) const {
   if (AwaitsStandby(now, own)) {
     return Refusal{settings.self, self() + " was down, and first tries to hear its standby"};
   }
-  if (!NeedsLease(*this, own) || (Leads(own) && now - leased_at < kLease)) return std::nullopt;
+  if (!NeedsLease(*this, own) || HasLease(*this, now, own)) return std::nullopt;
   const bool is_new = !Leads(own) || now - std::max(led_since, reign_began) < kGrace;
   return Refusal{is_new ? settings.self : RegionId{},
                  "no majority of its regions has confirmed " + self() + " as its home"};

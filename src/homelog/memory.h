@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/command_limits.h"
 #include "base/time.h"
 #include "homelog/progress.h"
 
@@ -22,6 +23,8 @@ namespace meridian::homelog {
 
 inline constexpr Duration kBeat = std::chrono::seconds(1);
 inline constexpr Duration kLease = std::chrono::seconds(5);
+// Behind a large entry no beat can be committed. For so long, echoes renew the lease instead.
+inline constexpr Duration kLeaseByEchoes = std::chrono::seconds(20);
 // This exceeds the lease by more than the rates of two clocks can differ.
 inline constexpr Duration kElectionWait = std::chrono::seconds(6);
 inline constexpr Duration kHeardFor = std::chrono::seconds(3);
@@ -38,7 +41,11 @@ struct Settings {
   bool survives_region = false;
   std::uint64_t log_bytes_max = 0;  // With 0 the log waits for every member.
   bool streams_pages = false;       // Every member keeps a page that has come too early.
-  std::set<RegionId> drained{};     // Only an operator or an election makes these the home.
+  bool echoes_beats = false;
+  // An entry is large beyond either of these. For others, a failover loses at most one lease.
+  std::size_t usual_entry_bytes = CommandLimits().home_written_bytes();
+  std::size_t usual_entry_rows = CommandLimits().home_written_rows();
+  std::set<RegionId> drained{};  // Only an operator or an election makes these the home.
   Notes notes{};
   bool is_unfit = false;          // The region has been unable to take new values for some seconds.
   bool has_served_alone = false;  // This node has seen it serve here without a log.
@@ -81,6 +88,7 @@ struct Memory {
   bool has_rows = false;
   Instant reign_began = kLongAgo;
   Instant heard_home_at = kLongAgo;
+  Position followed{};  // This is that of the last step which has followed an append.
   Instant beat_at = kLongAgo;
   std::map<RegionId, Peer> peers{};
   Campaign campaign{};
@@ -98,6 +106,8 @@ struct Memory {
   std::uint64_t awaited = 0;   // A reply waits for this entry, which may not be written yet.
   std::deque<std::pair<std::uint64_t, Instant>> written{};  // These entries would renew the lease.
   Instant leased_at = kLongAgo;
+  Instant echoed_at = kLongAgo;  // A majority has heard this home since then.
+  Instant large_entry_at = kLongAgo;
   Instant handed_over_at = kNever;
   RegionId moves_to{};
   Instant moves_until = kLongAgo;

@@ -64,17 +64,30 @@ struct Append {
   }
 };
 
+struct Echo {
+  std::uint64_t index = 0;
+
+  bool empty() const { return index == 0; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(index);
+  }
+};
+
 // What a region adds to its messages from format 5 on.
 struct Notes {
   Fitness fitness = Fitness::kFit;
   // A blank copy tells of the databases that had keys in the backup that its region came from.
   std::vector<NamespaceId> awaited{};
+  // A standby that lags has followed an append that its home sent when the log had this length.
+  Echo echo{};
 
-  bool empty() const { return fitness == Fitness::kFit && awaited.empty(); }
+  bool empty() const { return fitness == Fitness::kFit && awaited.empty() && echo.empty(); }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(fitness, awaited);
     codec::Require(fitness <= Fitness::kUnable, "unknown fitness of a region");
+    codec::Trailing(archive, echo);
   }
 };
 

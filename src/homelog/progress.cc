@@ -1,10 +1,12 @@
 #include "homelog/progress.h"
 
+#include "base/command_limits.h"
+
 namespace meridian::homelog {
 namespace {
 
 constexpr Duration kRewindAfter = std::chrono::milliseconds(500);
-// However much is under way, one loss must not outlast the lease.
+// One loss must not outlast the lease, unless a large entry is under way.
 constexpr Duration kFirstRewindWithin = std::chrono::seconds(2);
 // What is under way is given the time that it takes on a link of this rate.
 constexpr std::size_t kSlowBytesPerMs = 500;
@@ -77,7 +79,7 @@ Instant Progress::rewinds_at() const {
     return wait * (1U << std::min(rewinds_in_a_row_, most));
   };
   const std::chrono::milliseconds travels(static_cast<std::int64_t>(bytes / kSlowBytesPerMs));
-  return progress_at_ +
+  return progress_at_ + ExtraTimeFor(bytes) +
          std::min(doubled(kRewindAfter, 2) + travels, doubled(kFirstRewindWithin, 5));
 }
 

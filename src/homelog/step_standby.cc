@@ -43,6 +43,7 @@ void Step::Follow() {
   }
   result_.has_more = result_.has_more || !is_aligned;
   if (!is_aligned) return;
+  result_.followed = newest->from.last;
   if (own_.condition == Condition::kCopying && !own_.cursor &&
       own_.last.at.index >= own_.complete_at) {
     own_.condition = Condition::kComplete;

@@ -4,6 +4,7 @@
 
 #include "api/request_rules.h"
 #include "base/capability.h"
+#include "base/command_limits.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
 #include "crdt/merkle_tree.h"
@@ -13,7 +14,7 @@
 namespace meridian::node {
 namespace {
 
-constexpr std::size_t kRestoredPageBytesMax = 64 << 20;
+constexpr std::size_t kRestoredPageBytesMax = kLargestMessageBytes;
 constexpr std::size_t kBackupPageRowsMax = 4096;
 // A backup that was interrupted leaves its reading behind, until newer ones displace it.
 constexpr std::size_t kBackupReadingsMax = 32;

@@ -19,19 +19,11 @@ namespace {
 // few, which show how far it has come.
 constexpr std::uint64_t kNoticesAheadMax = 65'536;
 constexpr std::uint64_t kNoticesPerAnswer = 64;
-// An asker has this number for a moment after the server was told of a loss. Its id counts the
-// losses since then.
-constexpr std::uint64_t kRecentLoss = UINT64_MAX;
 constexpr Duration kBetweenLossNotices = std::chrono::milliseconds(100);
 
 // A node that has run for so long would have heard the ids that a peer repeats. A younger one takes
 // what came before the first of them for older than its subscribers.
 constexpr std::uint64_t kPeersHeardWithinMs = 10'000;
-
-bool NumbersBroadcasts(const topology::Ring& ring) {
-  static constexpr Format kFirstFormat = 5;
-  return ring.format() >= kFirstFormat;
-}
 
 // The upper half of an id is the incarnation of its node. No placement has the id 0.
 local::Publication RegionalPublication(ProcessId origin, std::uint64_t id,
@@ -82,7 +74,7 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
 void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
   const topology::Namespace* const found = ring_.topology().FindNamespace(space);
   if (found != nullptr) publications_.Publish(now.monotonic, found->placement, body);
-  const bool is_numbered = last_id_ != 0 && NumbersBroadcasts(ring_);
+  const bool is_numbered = last_id_ != 0 && ring_.Supports(Capability::kNumberedBroadcasts);
   if (is_numbered) timers_.Arm(now.monotonic + kPatience, ++last_id_);
   const Bytes message = is_numbered ? Pack(RegionalPublication(ring_.self(), last_id_, body))
                                     : Pack(local::Notify{0, body});
@@ -102,18 +94,19 @@ void Broadcasts::OnPublication(Moment now, local::Publication publication) {
   if (verdict.is_new) TellOwnServer(now, {ring_.self(), 0}, *std::move(publication.body));
 }
 
+void Broadcasts::TellOfLoss(Moment now) {
+  if (!has_untold_loss_ || now.monotonic < next_loss_notice_) return;
+  has_untold_loss_ = false;
+  next_loss_notice_ = now.monotonic + kBetweenLossNotices;
+  turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
+}
+
 void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
   const std::uint64_t oldest = askers_.empty() ? last_notice_ : askers_.begin()->first;
   if (last_notice_ - std::min(oldest, last_notice_) >= kNoticesAheadMax) {
     ++dropped_;
-    const auto [loss, is_first] = askers_.emplace(kRecentLoss, Asker{ring_.self(), 0});
-    if (is_first) {
-      timers_.Arm(now.monotonic + kBetweenLossNotices, kRecentLoss);
-      turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
-    } else {
-      ++loss->second.id;
-    }
-    return;
+    has_untold_loss_ = true;
+    return TellOfLoss(now);
   }
   ++last_notice_;
   if (asker.id == 0 && last_notice_ % kNoticesPerAnswer != 0)
@@ -126,7 +119,8 @@ void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
 // Ids are noted in any format, so that the end of an upgrade does not look like a gap.
 void Broadcasts::OnNotify(Moment now, ProcessId from, local::Notify message) {
   const local::Publication numbered = RegionalPublication(from, message.id, Bytes());
-  if (publications_.Receive(now.monotonic, numbered).has_gap && NumbersBroadcasts(ring_)) {
+  if (publications_.Receive(now.monotonic, numbered).has_gap &&
+      ring_.Supports(Capability::kNumberedBroadcasts)) {
     ++gaps_;
     turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
   }
@@ -157,11 +151,10 @@ void Broadcasts::Take(ProcessId from, std::uint64_t id, Bytes answer) {
 // Numbers of broadcasts are above those of notices (FirstIdOf), so one queue does for both.
 void Broadcasts::Tick(Moment now) {
   publications_.Tick(now.monotonic);
+  TellOfLoss(now);
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
-    const auto asker = askers_.extract(id);
-    if (id == kRecentLoss && !asker.empty() && asker.mapped().id != 0)
-      turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
-    if (id == last_id_ && NumbersBroadcasts(ring_)) {
+    askers_.erase(id);
+    if (id == last_id_ && ring_.Supports(Capability::kNumberedBroadcasts)) {
       const Bytes beat = Pack(RegionalPublication(ring_.self(), id, std::nullopt));
       for (const ProcessId process : Listeners()) {
         if (process != ring_.self()) turn_.Send(process, beat);

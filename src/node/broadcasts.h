@@ -50,7 +50,8 @@ class Broadcasts final : public local::Part {
   void OnAnswer(api::AnswerNotice answer);
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return std::min(timers_.Next(), publications_.NextDeadline());
+    return std::min({timers_.Next(), publications_.NextDeadline(),
+                     has_untold_loss_ ? next_loss_notice_ : kNever});
   }
   void Describe(Moment now, api::Report& report) const override;
 
@@ -68,6 +69,7 @@ class Broadcasts final : public local::Part {
   };
 
   std::vector<ProcessId> Listeners() const;
+  void TellOfLoss(Moment now);
   void TellOwnServer(Moment now, Asker asker, Bytes body);
   void Take(ProcessId from, std::uint64_t id, Bytes answer);
 
@@ -80,6 +82,8 @@ class Broadcasts final : public local::Part {
   std::map<std::uint64_t, Told> told_;
   std::map<std::uint64_t, Asker> askers_;  // by notice
   TimerQueue timers_;                      // of both, each by its number
+  bool has_untold_loss_ = false;
+  Instant next_loss_notice_{};
   std::uint64_t dropped_ = 0;
   std::uint64_t unanswered_ = 0;
   std::uint64_t gaps_ = 0;

@@ -83,6 +83,8 @@ bool ClientService::IsSequencerOf(Moment now, crdt::PartitionKey partition) cons
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
   if (homes_.Serve(now, tag, command)) return;
+  if (const auto refusal = api::EmptyKeyObjection(api::OnKeyOf(command).key); refusal && !exchange)
+    return AnswerTo(tag, api::EncodeAnswer(*refusal));
   Waiting waiting{tag, BeginByOf(command)};
   waiting.exchange = std::move(exchange);
   if (now.monotonic > waiting.begin_by) return RefuseTo(tag, api::Status::kUnavailable, kTooLate);
@@ -152,7 +154,9 @@ void ClientService::RunBatch(Moment now, RequestTag tag, api::Batch batch) {
       RefuseTo(place, api::Status::kBadRequest, "the request is neither a read nor a write");
       continue;
     }
-    batches_.Queue({id, i, std::move(*on_key), now.monotonic});
+    const auto refusal = api::EmptyKeyObjection(api::OnKeyOf(*on_key).key);
+    refusal ? AnswerTo(place, api::EncodeAnswer(*refusal))
+            : batches_.Queue({id, i, std::move(*on_key), now.monotonic});
   }
   BeginBatched(now);
 }
@@ -231,6 +235,8 @@ std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin
   if (is_of_client && api::HasHomeTicket(command)) {
     return api::OnlyForRedis(api::OnKeyOf(command).space);
   }
+  if (auto refusal = api::BudgetObjection(api::LimitsIn(ring_, options_.memory_bytes), command))
+    return api::SizeObjection(ring_.topology().limits, command).value_or(*std::move(refusal));
   return loading_.ObjectionTo(command);
 }
 
@@ -273,7 +279,7 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
     const auto refusal = OpenSessionOf(now, waiting, request);
     if (refusal) return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
-  const Duration timeout = std::min(TimeoutOf(request.options()), left.value_or(Duration::max()));
+  const Duration timeout = std::min(TimeoutOf(request.command), left.value_or(Duration::max()));
   waiting.deadline = now.monotonic + timeout;
   waiting.shown = ShownTo(request.command);
   const std::uint64_t id = tickets_.Next();
@@ -494,6 +500,13 @@ Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
     return options.session.empty() ? options_.timeout_default : options_.session_timeout_default;
   }
   return std::min<Duration>(std::chrono::milliseconds(options.timeout_ms), options_.timeout_max);
+}
+
+// A large request gets more time, unless its client has chosen how long to wait.
+Duration ClientService::TimeoutOf(const api::KeyCommand& command) const {
+  const api::RequestOptions& options = api::OnKeyOf(command).options;
+  const bool is_chosen = options.timeout_ms != 0 && api::WriteIn<api::Transact>(command) == nullptr;
+  return TimeoutOf(options) + (is_chosen ? Duration{} : ExtraTimeFor(api::CarriedBytesOf(command)));
 }
 
 // What is read from this node's own disk alone is there at once, and may lead to more of the same:

@@ -179,6 +179,7 @@ class ClientService final : public local::Part {
   void BeginBatched(Moment now);
   void SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                   std::vector<local::RangeOutcome> ranges);
+  Duration TimeoutOf(const api::KeyCommand& command) const;
   Duration TimeoutOf(const api::RequestOptions& options) const;
   // `shown`: the row that the answer shows; null: more than one.
   void End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,

@@ -2,6 +2,7 @@
 
 #include "redis/multi.h"
 #include "redis/shown_words.h"
+#include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
@@ -24,6 +25,14 @@ void ReportRejected(const Call& call) {
   Activity* const activity = call.around->activity;
   if (activity == nullptr || call.command == nullptr) return;
   activity->Count(*call.command, Ending::kRejected, {}, call.now.monotonic);
+}
+
+bool ReportIfOverLimit(const Call& call, ByteView reply) {
+  if (!reply.starts_with('-') || !IsOverLimit(reply)) return false;
+  if (!call.around->on_over_limit) return true;
+  const std::string name = call.command != nullptr ? Upper(call.command->name) + ": " : "";
+  call.around->on_over_limit(*call.client, name + Bytes(reply.substr(1, reply.find('\r') - 1)));
+  return true;
 }
 
 void ReportEnded(const Call& call, Duration took) {

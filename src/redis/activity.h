@@ -77,6 +77,8 @@ class Activity {
 // Call this for a command that has passed all checks, before it runs or is queued.
 void ReportReceived(const Call& call);
 void ReportRejected(const Call& call);
+// Tells of the reply if it is a refusal at a limit, and returns whether it is.
+bool ReportIfOverLimit(const Call& call, ByteView reply);
 // Call this once the command has its reply, and while it still has its words.
 void ReportEnded(const Call& call, Duration took);
 

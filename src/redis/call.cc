@@ -18,6 +18,7 @@ std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command
       command.multi_role != MultiRole::kExecute && command.use != Use::kWrites &&
       (answer.status == api::Status::kUnavailable || answer.status == api::Status::kOverloaded);
   if (answer.status == api::Status::kForbidden) return "NOPERM " + answer.message;
+  if (answer.status == api::Status::kTooLarge) return OverLimit("ERR " + answer.message);
   return (may_repeat ? "CLUSTERDOWN " : "ERR ") + answer.message;
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "api/access.h"
+#include "base/command_limits.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "redis/reply.h"
@@ -110,6 +111,8 @@ struct Surroundings {
   std::function<void(const std::set<std::uint64_t>& ids)> disconnect;
   // Says how to get a database with a home, for the error of a command that needs one.
   std::function<std::string()> home_advice;
+  std::function<CommandLimits()> limits;  // They change with the topology.
+  std::function<void(const Client&, std::string_view error)> on_over_limit;
   std::function<void(Fallback)> on_fallback;
   // Called once for each answered command, except connection commands and those queued by MULTI.
   std::function<void(WallTime now, Duration latency, bool failed)> on_reply;
@@ -142,6 +145,7 @@ struct Surroundings {
   std::size_t clients_max = 0;
   Instant started;
 
+  CommandLimits Limits() const { return limits ? limits() : CommandLimits(); }
   std::string WhyLoading() const { return why_loading ? why_loading() : std::string(); }
 };
 

@@ -343,9 +343,6 @@ std::string ObjectionToWords(const RedisCommand* command, Words words) {
            " is not offered: " + std::string(*why);
   }
   if (!SuitsArity(*command, words.size())) return WrongArityOf(words);
-  // Each member or field becomes a request that repeats the key.
-  if (command->last_key == 1 && words[1].size() * words.size() > 64 << 20)
-    return "ERR the key is too long";
   return {};
 }
 

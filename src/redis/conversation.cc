@@ -59,6 +59,16 @@ std::size_t BytesOfWords(const Call& call) {
   return bytes;
 }
 
+std::string WhyTooLarge(const RespParser::Command& parsed, const CommandLimits& limits,
+                        const RespLimits& of_parser) {
+  if (parsed.longest_word_bytes > limits.value_bytes)
+    return ValueTooLarge(parsed.longest_word_bytes, limits.value_bytes);
+  return limits.Exceeded("a word has more than " + std::to_string(of_parser.word_bytes_max) +
+                         " bytes, or all of them more than " +
+                         std::to_string(of_parser.command_bytes_max) + ", or there are more than " +
+                         std::to_string(of_parser.words_max));
+}
+
 }  // namespace
 
 Conversation::Conversation(const Surroundings& around, Client client, RespLimits limits)
@@ -69,6 +79,7 @@ void Conversation::Receive(Moment now, ByteView bytes) {
   if (!bytes.empty()) parser_.Append(bytes);
   why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();
+  if (around_.limits) limits_ = RespLimits::Of(around_.limits());
   RenewGrant();
   GoOn(now);
 }
@@ -151,7 +162,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   call.words = std::move(command.words);
   if (!call.words.empty()) call.command = FindCommand(call.words[0]);
   if (client_.database < databases_.size()) call.database = databases_[client_.database];
-  if (const std::string objection = ObjectionTo(call, command.is_too_large); !objection.empty()) {
+  if (const std::string objection = ObjectionTo(call, command); !objection.empty()) {
     call.reply.Error(objection);
     multi_.Spoil();
     call.is_done = true;
@@ -199,12 +210,9 @@ bool Conversation::RefuseWrite(Call& call) {
   return true;
 }
 
-std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const {
-  if (is_too_large) {
-    return "ERR a word has more than " + std::to_string(limits_.word_bytes_max) +
-           " bytes, or all of them more than " + std::to_string(limits_.command_bytes_max) +
-           "; nothing was done";
-  }
+std::string Conversation::ObjectionTo(const Call& call, const RespParser::Command& parsed) const {
+  if (parsed.is_too_large)
+    return "ERR " + WhyTooLarge(parsed, around_.Limits(), limits_) + "; nothing was done";
   if (std::string why = ObjectionToWords(call.command, call.words); !why.empty()) return why;
   if (IsStranger() && !call.command->Has(kBeforeAuth)) return "NOAUTH Authentication required.";
   // Libraries tell a sentinel from a server by the beginning of this error.
@@ -317,6 +325,7 @@ bool Conversation::ReplyInOrder(Moment now) {
   if (call.was_run && call.command->use != Use::kConnection && around_.on_reply) {
     around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
   }
+  ReportIfOverLimit(call, call.reply.bytes());
   if (!call.is_silent) call.reply.MoveTo(replies_);
   if (call.owed != 0) owed_.emplace_back(taken_bytes_ + replies_.size(), call.owed);
   word_bytes_ -= call.word_bytes;
@@ -410,7 +419,8 @@ void Conversation::Overhear(Bytes lines) {
 }
 
 void Conversation::Feed(Bytes bytes) {
-  has_missed_ = replies_.size() + waiting_bytes_ + bytes.size() > kUnheardMax;
+  const std::size_t unheard = replies_.size() + waiting_bytes_ + bytes.size();
+  has_missed_ = unheard > kUnheardMax && unheard > 2 * around_.Limits().value_bytes;
   if (has_missed_) return;
   if (calls_.empty()) return replies_.Push(std::move(bytes));
   calls_.back().heard += bytes;

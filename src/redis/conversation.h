@@ -32,7 +32,7 @@ namespace meridian::redis {
 class Conversation {
  public:
   static constexpr std::size_t kRequestsMax = 1024;
-  // So many bytes may wait for a subscriber or a monitor.
+  // So many bytes may wait for a subscriber or a monitor, or else two of the largest messages.
   static constexpr std::size_t kUnheardMax = std::size_t{8} << 20;
 
   // What is asked of the node, and for whom.
@@ -42,7 +42,7 @@ class Conversation {
     std::shared_ptr<api::Exchange> exchange;
   };
 
-  // `around` outlives this.
+  // `around` outlives this. If it tells limits, those replace the given ones.
   Conversation(const Surroundings& around, Client client, RespLimits limits);
   Conversation(const Conversation&) = delete;
   Conversation& operator=(const Conversation&) = delete;
@@ -138,7 +138,7 @@ class Conversation {
   void CountSubscriptions();
   void Feed(Bytes bytes);
   // Why it cannot be begun, as a reply; empty: it can.
-  std::string ObjectionTo(const Call& call, bool is_too_large) const;
+  std::string ObjectionTo(const Call& call, const RespParser::Command& parsed) const;
   // Returns true if the call would write and must not, which ends the conversation.
   bool RefuseWrite(Call& call);
   void AddLastError(Moment now, ByteView error);
@@ -165,7 +165,7 @@ class Conversation {
   std::vector<Database> databases_;
   std::string why_loading_;
   Client client_;
-  const RespLimits limits_;
+  RespLimits limits_;
   RespParser parser_;
   RunningKeys running_;
   Multi multi_;

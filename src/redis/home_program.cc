@@ -38,6 +38,7 @@ class HomeRun {
     switch (program_.task) {
       case api::HomeTask::kUnits:
       case api::HomeTask::kProbe: RunUnits(); break;
+      case api::HomeTask::kRenew: Renew(); break;
       case api::HomeTask::kCount: CountKeys(); break;
       case api::HomeTask::kList: ListKeys(); break;
       case api::HomeTask::kFlush: Flush(); break;
@@ -75,10 +76,11 @@ class HomeRun {
     api::HomeUnitResult result = RunCommands(unit, run);
     slot_.Spend(run.script_budget.time());
     const std::size_t bytes = BytesOfUnitResult(result);
-    const std::size_t most = HomeRepliesBytesMax(step_.writes);
+    const std::size_t most = slot_.limits().home_reply_bytes(step_.writes);
     if (run.refusal.empty() && bytes > most) {
-      run.refusal = "ERR the replies have more than " + std::to_string(most >> 20) +
-                    " MiB: ask for less at once; nothing was written";
+      run.refusal =
+          slot_.limits().Exceeded("ERR the replies have more than " + MebibytesText(most) +
+                                  ": ask for less at once; nothing was written");
     }
     if (!run.refusal.empty()) return Refuse(unit, run.refusal);
     if (std::vector<Bytes> unaudited = TakeUnauditedFlushes(); !unaudited.empty()) {
@@ -149,13 +151,13 @@ class HomeRun {
     }
     std::size_t bytes = 0;
     for (const std::vector<Bytes>& words : unit.commands) {
-      if (result.is_aborted || words.empty() || bytes > HomeRepliesBytesMax(false)) break;
+      if (result.is_aborted || words.empty() || bytes > slot_.limits().reply_bytes()) break;
       const auto place = static_cast<std::uint32_t>(result.replies.size());
       const RedisCommand* const command = FindCommand(words[0]);
       const bool publishes =
           command != nullptr && command->Has(kPublishes) && SuitsArity(*command, words.size());
-      if (const ByteView why = publishes ? HoldMessage(run, *command, words) : ""; !why.empty()) {
-        run.refusal = Bytes(why) + "; nothing was written";
+      if (const Bytes why = publishes ? HoldMessage(run, *command, words) : ""; !why.empty()) {
+        run.refusal = why + "; nothing was written";
       }
       result.replies.push_back(publishes ? ":0\r\n" : RunCommand(command, words, run));
       bytes += result.replies.back().size();
@@ -201,10 +203,19 @@ class HomeRun {
         blocking.timeout_ms == 0 ? UINT64_MAX : blocking.timeout_ms - program_.waited_ms;
     const bool moves = !command.Has(kPops) && blocking.group == Bytes();
     slot_.effects().wait = {std::move(blocking.keys), std::move(blocking.group), program_.waited_ms,
-                            std::min<std::uint64_t>(left_ms, api::kHomeHoldMs),
-                            moves ? step_.ticket.sender.region : RegionId{}};
+                            left_ms, moves ? step_.ticket.sender.region : RegionId{}};
     result_.block = {blocking.timeout_ms, std::move(blocking.words)};
+    if (slot_.terms().renews_waits) {
+      slot_.effects().wait->name = {step_.ticket.sender, step_.ticket.number};
+      result_.numbers = {step_.ticket.number};
+    }
     return false;
+  }
+
+  // This result has no number, and so asks for a probe. It counts only if the waiter is unknown.
+  void Renew() {
+    slot_.effects().renewed = {step_.ticket.sender, program_.cursor.value_or(0)};
+    result_.block.emplace();
   }
 
   // A task that fails has no numbers.

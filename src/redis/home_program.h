@@ -10,11 +10,6 @@
 
 namespace meridian::redis {
 
-// The replies of a request that may write are smaller, because a receipt has to hold them.
-constexpr std::size_t HomeRepliesBytesMax(bool may_write) {
-  return std::size_t{may_write ? 8U : 16U} << 20U;
-}
-
 // The slot's rows are to be written if the step may write and the answer is no failure.
 api::ClientAnswer RunHomeProgram(const api::Transact& step, Moment now, CpuClock clock,
                                  types::HomeSlot& slot);

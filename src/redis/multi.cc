@@ -39,8 +39,9 @@ bool Multi::Admit(Call& call) {
 bool Multi::Count(Call& call) {
   std::size_t bytes = queued_.bytes;
   for (const Bytes& word : call.words) bytes += sizeof word + word.size();
-  if (bytes > api::Transact::kBytesMax) {
-    call.Fail("ERR watched keys and queued commands are limited to 8 MiB");
+  if (const CommandLimits limits = call.around->Limits(); bytes > limits.queued_bytes()) {
+    call.Fail(limits.Exceeded("ERR watched keys and queued commands are limited to " +
+                              MebibytesText(limits.queued_bytes())));
     return false;
   }
   queued_.bytes = bytes;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/count_text.h"
 #include "redis/command_table.h"
 #include "redis/commands/script_commands.h"
 #include "redis/home_program.h"
@@ -13,8 +14,6 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSpaceBytesMax = 256;
-constexpr std::size_t kHeldMessagesMax = 1000;
-constexpr std::size_t kHeldBytesMax = 1 << 20;
 
 // Redis would have done it, so the program does not expect to be left half done: all is given up.
 void RefuseAll(ProgramRun& run, const std::string& why, Reply& reply) {
@@ -62,7 +61,7 @@ ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun&
     if (!HasFirstReads(slot, command, words)) continue;
     result.replies.push_back(RunInside(run, command, words, resp));
     replied += result.replies.back().size();
-    if (replied > 2 * api::Transact::kBytesMax) return result;  // which the node refuses
+    if (replied > slot.limits().reply_bytes()) return result;  // which the node refuses
   }
   slot.Spend(run.script_budget.time());
   result.messages = std::move(run.held_messages);
@@ -92,12 +91,15 @@ std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& comma
   return ErrorOf({.status = status, .message = std::move(refusal.message)}, command);
 }
 
-ByteView HoldMessage(ProgramRun& run, const RedisCommand& command, Words words) {
+Bytes HoldMessage(ProgramRun& run, const RedisCommand& command, Words words) {
   if (!run.may_publish)
     return "ERR publishing from a script needs a token that may write everywhere";
   run.held_bytes += words[1].size() + words[2].size();
-  if (run.held_messages.size() >= kHeldMessagesMax || run.held_bytes > kHeldBytesMax)
-    return "ERR a transaction publishes at most 1,000 messages, of 1 MiB together";
+  const CommandLimits& limits = run.slot.limits();
+  if (run.held_messages.size() >= limits.messages() || run.held_bytes > limits.message_bytes()) {
+    return limits.Exceeded("ERR a transaction publishes at most " + FormatCount(limits.messages()) +
+                           " messages, of " + MebibytesText(limits.message_bytes()) + " together");
+  }
   const Topic topic = command.Has(kShardChannel) ? Topic::kShard : Topic::kChannel;
   run.held_messages.push_back(Encode(Question{Question::Kind::kTell, topic, {words[1], words[2]}}));
   return {};

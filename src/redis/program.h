@@ -25,7 +25,7 @@ struct ProgramRun {
   CpuClock cpu_clock = StoppedClock;
   bool may_publish = false;
 
-  ScriptBudget script_budget{};
+  ScriptBudget script_budget{.limits = slot.limits()};
   Bytes refusal{};  // If there is one, it says why nothing is written.
   bool has_run_write = false;
   // Scripts publish only after their transaction is committed.
@@ -41,7 +41,7 @@ bool IsWriteCommand(const RedisCommand& command);
 // Runs a command, and returns its reply. `command` is what its first word names, or null.
 Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp resp);
 // Keeps a message to be published after the commit. Returns why it cannot, or else nothing.
-ByteView HoldMessage(ProgramRun& run, const RedisCommand& command, Words words);
+Bytes HoldMessage(ProgramRun& run, const RedisCommand& command, Words words);
 // Returns the error for what has spoiled a run of this command.
 std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& command);
 

@@ -62,6 +62,15 @@ bool ReadQuoted(ByteView line, std::size_t& at, Bytes& word) {
 
 }  // namespace
 
+// A command that is too large for one step may still run in parts, so it gets room for a value
+// more.
+RespLimits RespLimits::Of(const CommandLimits& limits) {
+  static constexpr std::size_t kBytesOfNames = std::size_t{64} << 10;
+  const std::size_t word =
+      std::min(std::max(limits.value_bytes, limits.key_bytes), limits.word_bytes());
+  return {limits.words(), word + 1, limits.word_bytes() + word + kBytesOfNames};
+}
+
 std::optional<std::vector<Bytes>> SplitWords(ByteView line) {
   std::vector<Bytes> words;
   std::size_t at = 0;
@@ -139,7 +148,7 @@ bool RespParser::ReadInline(ByteView line) {
 
 bool RespParser::ReadCount(ByteView line) {
   const std::optional<std::int64_t> count = IntegerIn(line);
-  if (!count || *count > static_cast<std::int64_t>(limits_.words_max)) {
+  if (!count || *count > INT32_MAX) {
     return Refuse("invalid multibulk length");
   }
   if (limits_.is_for_strangers && *count > kStrangersWords) {
@@ -163,7 +172,9 @@ bool RespParser::ReadLength() {
     return Refuse("unauthenticated bulk length");
   }
   const auto size = static_cast<std::size_t>(*length);
-  skips_ = size > limits_.word_bytes_max || bytes_ + size > limits_.command_bytes_max;
+  skips_ = size > limits_.word_bytes_max || bytes_ + size > limits_.command_bytes_max ||
+           command_.words.size() >= limits_.words_max;
+  command_.longest_word_bytes = std::max(command_.longest_word_bytes, size);
   command_.is_too_large |= skips_;
   word_left_ = size + kLineEnd;
   if (!skips_) command_.words.emplace_back();

@@ -18,11 +18,14 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/command_limits.h"
 
 namespace meridian::redis {
 
 struct RespLimits {
-  std::size_t words_max = 65'536;
+  static RespLimits Of(const CommandLimits& limits);
+
+  std::size_t words_max = 65'536;                         // further ones are thrown away
   std::size_t word_bytes_max = std::size_t{1} << 20;      // longer ones are thrown away
   std::size_t command_bytes_max = std::size_t{8} << 20;   // of all words; what comes after as well
   std::size_t skipped_bytes_max = std::size_t{64} << 20;  // longer ones are an error
@@ -34,6 +37,7 @@ class RespParser {
   struct Command {
     std::vector<Bytes> words;   // the first is its name
     bool is_too_large = false;  // then some words are missing
+    std::size_t longest_word_bytes = 0;
   };
 
   explicit RespParser(RespLimits limits) : limits_(limits) {}
@@ -47,7 +51,9 @@ class RespParser {
   // "Protocol error: ..."; empty: there was none.
   const std::string& error() const { return error_; }
   // What is kept for commands to come.
-  std::size_t bytes() const { return buffer_.size() - at_ + bytes_; }
+  std::size_t bytes() const {
+    return buffer_.size() - at_ + bytes_ + command_.words.size() * sizeof(Bytes);
+  }
   bool is_idle() const { return at_ == buffer_.size() && words_left_ == 0; }
 
  private:

@@ -125,7 +125,7 @@ void ReplyWithMembers(Reply& reply, std::span<const ScoredName> members, bool wi
     reply.Text(member.name);
     if (with_scores) reply.Double(member.score);
     if (reply.bytes().size() > kReplyBytesMax)
-      return reply.Fail("ERR this reply has more than 128 MiB; ask for less at once");
+      return reply.Fail(OverLimit("ERR this reply has more than 128 MiB; ask for less at once"));
   }
 }
 

@@ -6,6 +6,7 @@
 #include "topology/cache_settings.h"
 #include "topology/databases.h"
 #include "topology/links.h"
+#include "topology/size_settings.h"
 
 namespace meridian::topology {
 namespace {
@@ -452,6 +453,12 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
         std::to_string(present.partitions()));
   }
   if (present.limits != next.limits) plan.changes.push_back("limits differ");
+  if (std::string why = ObjectionToSizes(next); !why.empty())
+    plan.refusals.push_back(std::move(why));
+  if (std::string note = NoteOnBudget(next.limits);
+      !note.empty() && present.limits.value_bytes != next.limits.value_bytes) {
+    plan.notes.push_back(std::move(note));
+  }
   if (present.cors != next.cors) {
     plan.changes.push_back("the allowed origins change (\"cors\")");
   }

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "base/command_limits.h"
 #include "base/name.h"
 #include "base/printable.h"
 #include "base/utf8.h"
@@ -13,6 +14,7 @@
 #include "topology/databases.h"
 #include "topology/home_settings.h"
 #include "topology/link_settings.h"
+#include "topology/size_settings.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
 #include "topology/yaml_map.h"
@@ -30,8 +32,8 @@ constexpr NumberRange kShortIds{1, 65535};  // of placements and namespaces
 constexpr NumberRange kPorts{1, 65535};
 constexpr NumberRange kWeights{0, 10000};
 constexpr NumberRange kCopies{1, 32};
-constexpr NumberRange kKeyBytes{1, 1024};
-constexpr NumberRange kValueBytes{1, 4 << 20};  // so that a row fits a message between regions
+constexpr NumberRange kKeyBytes{1, kLargestKeyBytes};
+constexpr NumberRange kValueBytes{1, kLargestValueBytes};
 constexpr std::size_t kRegionsMax = 32;
 constexpr std::size_t kRegionNodesMax = 512;
 constexpr std::size_t kNodesMax = 2048;  // in all regions together
@@ -449,6 +451,8 @@ class Reader {
     limits.held_percent =
         static_cast<std::uint32_t>(map.Number("held_percent", {0, 90}, limits.held_percent));
     limits.held_bytes = map.Number("held_bytes", {0, std::uint64_t{1} << 50}, 0);
+    if (const std::string why = ObjectionToSizes(topology_); !why.empty())
+      top.Complain(entry->line, why);
     map.Finish();
   }
 

@@ -21,6 +21,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/command_limits.h"
 #include "base/random.h"
 #include "base/ranking.h"
 #include "base/time.h"
@@ -141,6 +142,7 @@ struct SlotRefusal {
 // program sees its own writes, and all of them are done or none.
 class OrderedSlot : public Slot {
  public:
+  virtual const CommandLimits& limits() const = 0;
   // Any other key is refused.
   virtual bool Contains(ByteView name) const = 0;
   // Returns a number that changes whenever anything of the key is written or expires.

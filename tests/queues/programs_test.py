@@ -29,6 +29,10 @@ PROGRAMS = {
     "Messenger": ("php", FOLDER / "messenger_life.php"),
     "Channels": (*PYTHON, FOLDER / "channels_life.py"),
 }
+BACKLOGS = {
+    "BullMQ's backlogs": ("node", FOLDER / "bullmq_backlog.mjs"),
+    "Laravel's backlog": ("php", FOLDER / "laravel_backlog.php"),
+}
 
 
 def kill_group(process):
@@ -42,8 +46,9 @@ class ProgramsTest(HomeCase):
         """Returns a function that waits for the program's success, and returns its checks."""
         folder = self.folder / f"{name}-{server}"
         folder.mkdir()
+        program = (PROGRAMS | BACKLOGS)[name]
         with (folder / "checks").open("w") as checks, (folder / "log").open("w") as log:
-            process = subprocess.Popen([*PROGRAMS[name], *urls], cwd=folder, stdout=checks,
+            process = subprocess.Popen([*program, *urls], cwd=folder, stdout=checks,
                                        stderr=log, stdin=subprocess.DEVNULL, start_new_session=True)
         self.addCleanup(kill_group, process)
 
@@ -83,6 +88,11 @@ class NightlyTest(ProgramsTest):
     def test_producers_and_workers_far_from_the_home_and_from_each_other(self):
         self.start_home([3, 1, 1])
         self.run_all(PROGRAMS, producer="eu-west-1", worker="ap-south-1")
+
+    def test_backlogs(self):
+        self.box.environment["MERIDIAN_MEMORY"] = "1G"
+        self.start_home([1])
+        self.run_all(BACKLOGS, producer="us-east-1", worker="us-east-1")
 
 
 if __name__ == "__main__":

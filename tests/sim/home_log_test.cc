@@ -31,6 +31,30 @@ TEST(HomeLogTest, AnElectionWaitsForTheLease) {
   ExpectSoundLog("node ABC, cut A, promote B, promote C, BC PUSH, BC PUSH, A PUSH");
 }
 
+std::size_t SeedsThatBreak(const std::string& schedule) {
+  std::size_t broken = 0;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed)
+    broken += RunLogSchedule(seed, schedule).violations.empty() ? 0U : 1U;
+  return broken;
+}
+
+// In some seeds the network or a failed transaction costs the lease anyway.
+TEST(HomeLogTest, EchoesKeepTheLeaseOnlyBehindALargeEntryAndOnlyForAWhile) {
+  EXPECT_LE(SeedsThatBreak("node ABC, enlarge, clog BC, AAA PUSH, wait, serves"), 3U);
+  EXPECT_EQ(SeedsThatBreak("node ABC, clog BC, AAA PUSH, wait, serves"), 12U);
+  EXPECT_EQ(SeedsThatBreak(
+                "node ABC, enlarge, clog BC, A PUSH, wait, A PUSH, wait, A PUSH, wait, serves"),
+            12U);
+}
+
+TEST(HomeLogTest, AnEchoOfWhatWasNotHeardIsFound) {
+  const std::string steps =
+      "enlarge, AAA PUSH, lose append BC, wait, cut A, heal, cut A, promote B, B PUSH, B PUSH, A "
+      "PUSH";
+  ExpectSoundLog("node ABC, " + steps);
+  EXPECT_GT(SeedsThatBreak("node ABC, forge, " + steps), 0U);
+}
+
 TEST(HomeLogTest, AnIsolatedHomeOfThreeStops) {
   ExpectSoundLog("node ABC, cut A, wait, promote B, promote C, BC PUSH, BC PUSH, A PUSH");
 }

@@ -17,6 +17,7 @@
 #include "topology/cache_settings.h"
 #include "topology/links.h"
 #include "topology/next_topology.h"
+#include "topology/size_settings.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
 
@@ -65,6 +66,8 @@ void Describe(const std::string& file, const topology::Topology& topology) {
     std::puts(link.paused ? ", paused" : "");
   }
   if (topology.global_pubsub) std::puts("  Pub/Sub is global");
+  if (const std::string note = topology::NoteOnBudget(topology.limits); !note.empty())
+    std::printf("  %s\n", note.c_str());
   for (const std::string& warning : topology::WarningsOfFewPartitions(topology))
     std::puts(warning.c_str());
 }

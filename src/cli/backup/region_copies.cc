@@ -96,7 +96,8 @@ Result<BackedUp> RegionCopies::BackUp(crdt::PartitionKey partition, PartitionBac
 // A node takes no request that is much larger than a value, and a row may have many.
 template <class Piece>
 Result<Bytes> RegionCopies::SendInPieces(Peer& peer, const Bytes& whole) const {
-  const std::size_t size = std::max<std::size_t>(topology_.limits.value_bytes, 1024);
+  const std::size_t size =
+      std::clamp<std::size_t>(topology_.limits.value_bytes, 1024, std::size_t{4} << 20);
   const std::uint64_t checksum = HashOf(whole);
   for (std::size_t at = 0;; at += size) {
     const bool is_last = at + size >= whole.size();

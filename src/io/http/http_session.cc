@@ -29,15 +29,33 @@ constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 constexpr std::size_t kReadAhead = 4096;
 constexpr std::chrono::milliseconds kHandshakeTimeout{5'000};
 
-// JSON with base64 takes 4/3 of the value, and some names.
-std::size_t ValueBodyMax(const HttpOptions& options) {
-  return options.value_bytes_max / 10 * 14 + 4096;
+CommandLimits LimitsOfServer(const HttpShared& shared) {
+  return shared.extras.limits ? shared.extras.limits()
+                              : CommandLimits{.value_bytes = shared.options.value_bytes_max};
 }
 
-std::size_t BodyMax(const HttpOptions& options, std::string_view target) {
-  const std::size_t value = ValueBodyMax(options);
+// A target may name a key and a field, with three characters for each byte.
+std::size_t HeaderMax(const HttpShared& shared) {
+  const std::size_t key_bytes = LimitsOfServer(shared).key_bytes;
+  return shared.options.header_bytes_max +
+         6 * (key_bytes - std::min(key_bytes, CommandLimits().key_bytes));
+}
+
+// JSON with base64 takes 4/3 of the value, and some names.
+std::size_t ValueBodyMax(const HttpShared& shared) {
+  const CommandLimits limits = LimitsOfServer(shared);
+  return std::min(limits.value_bytes, limits.word_bytes()) / 10 * 14 + 4096;
+}
+
+std::size_t BodyMax(const HttpShared& shared, std::string_view target) {
+  const std::size_t value = ValueBodyMax(shared);
   target = TargetThere(target);
-  return target.starts_with("/topology") ? std::max(value, options.file_bytes_max) : value;
+  return target.starts_with("/topology") ? std::max(value, shared.options.file_bytes_max) : value;
+}
+
+std::string BodyTooLarge(const CommandLimits& limits, std::string why) {
+  if (limits.value_bytes > limits.word_bytes()) return limits.Exceeded(std::move(why));
+  return OverLimit(std::move(why), "see limits.value_bytes in the topology");
 }
 
 HttpResponse TooLarge(std::string message) {
@@ -147,8 +165,10 @@ void HttpSession::ReadHeader() {
   head_ = false;
   page_.clear();
   parser_.emplace();
-  parser_->header_limit(static_cast<std::uint32_t>(shared_->options.header_bytes_max));
-  body_max_ = std::max(ValueBodyMax(shared_->options), shared_->options.file_bytes_max);
+  const std::size_t header_max = HeaderMax(*shared_);
+  buffer_.max_size(std::max(buffer_.max_size(), header_max + kReadAhead));
+  parser_->header_limit(static_cast<std::uint32_t>(header_max));
+  body_max_ = std::max(ValueBodyMax(*shared_), shared_->options.file_bytes_max);
   parser_->body_limit(body_max_);
   AwaitRequestLine();
 }
@@ -179,7 +199,7 @@ void HttpSession::OnHeader(Code error) {
   if (auto refusal = RefuseTransfer(request)) return Respond(std::move(*refusal));
   if (RefuseStranger(request) || RefuseStrangeBody()) return;
   if (parser_->chunked()) header_ = request.base();
-  body_max_ = BodyMax(shared_->options, {request.target().data(), request.target().size()});
+  body_max_ = BodyMax(*shared_, {request.target().data(), request.target().size()});
   if (parser_->content_length().value_or(0) > body_max_)
     return OnReadError(http::error::body_limit);
   parser_->body_limit(body_max_);
@@ -213,12 +233,13 @@ void HttpSession::ReadBody() {
 
 void HttpSession::OnReadError(Code error) {
   if (error == http::error::body_limit) {
-    return Respond(TooLarge("the body is larger than " + std::to_string(body_max_) +
-                            " bytes: what is sent must be smaller"));
+    return Respond(TooLarge(BodyTooLarge(LimitsOfServer(*shared_),
+                                         "the body is larger than " + std::to_string(body_max_) +
+                                             " bytes: what is sent must be smaller")));
   }
   if (error == http::error::header_limit || error == http::error::buffer_overflow) {
     return Respond(TooLarge("the request's line and headers are larger than " +
-                            std::to_string(shared_->options.header_bytes_max) + " bytes"));
+                            std::to_string(HeaderMax(*shared_)) + " bytes"));
   }
   const bool gone = error == http::error::end_of_stream || error == http::error::partial_message;
   if (gone || error.category() != make_error_code(http::error::bad_method).category()) {

@@ -24,6 +24,7 @@
 
 #include "api/access.h"
 #include "api/metrics.h"
+#include "base/command_limits.h"
 #include "io/drain/drain_gate.h"
 #include "io/history/request_timer.h"
 #include "io/http/cors.h"
@@ -71,6 +72,7 @@ struct HttpExtras {
   std::function<HttpResponse(Page, std::string_view query, const std::string& caller)> steering;
   std::function<std::string()> why_cut_off{};    // See io/http/outside_watch.h.
   std::function<std::string()> slow_commands{};  // This returns the JSON of /slow.
+  std::function<CommandLimits()> limits{};       // If this is set, it replaces `value_bytes_max`.
 };
 
 class HttpSession;

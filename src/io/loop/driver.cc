@@ -6,6 +6,7 @@
 #include "api/exchange.h"
 #include "api/probes.h"
 #include "base/check.h"
+#include "base/command_limits.h"
 #include "io/loop/clocks.h"
 
 namespace meridian::io {
@@ -116,6 +117,12 @@ void Driver::Enqueue(Request request, Answered answered) {
   if (draining_ || stopped_) {
     ++counters_.requests_refused;
     return answered(Refusal(api::Status::kUnavailable, "shutting down; ask another node"));
+  }
+  if (SizeOf(request) > options_.requests_bytes_max) {
+    ++counters_.requests_refused;
+    return answered(
+        Refusal(api::Status::kTooLarge,
+                OverLimit("the request is too large for this node", "raise its --memory")));
   }
   ByteBudget::Share share;
   if (!Overfull() || (in_flight_ < options_.requests_max + kProbesMax && IsProbe(request))) {

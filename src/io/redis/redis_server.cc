@@ -7,6 +7,7 @@
 
 #include "api/notices.h"
 #include "base/codec.h"
+#include "base/printable.h"
 #include "io/loop/clocks.h"
 
 namespace meridian::io::redis {
@@ -112,6 +113,13 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
   if (History* history = shared.options.history) {
     around.on_reply = std::bind_front(&History::AddRequest, history);
   }
+  around.limits = shared.options.limits;
+  around.on_over_limit = [&shared](const Client& client, std::string_view error) {
+    static constexpr std::size_t kLoggedBytesMax = 400;
+    ++shared.over_limit_total;
+    if (shared.options.on_over_limit)
+      shared.options.on_over_limit(client.address, Printable(error.substr(0, kLoggedBytesMax)));
+  };
   around.on_fallback = [&shared](meridian::redis::Fallback why) {
     const bool is_large = why == meridian::redis::Fallback::kTooLarge;
     ++(is_large ? shared.large_fallbacks_total : shared.fallbacks_total);
@@ -277,6 +285,9 @@ void RedisServer::AddMetrics(api::MetricSet& set) const {
   add(MetricKind::kCounter, "meridian_redis_large_fallbacks_total",
       "Commands that were too large for one atomic transaction, and ran in parts.",
       shared_->large_fallbacks_total);
+  add(MetricKind::kCounter, "meridian_redis_over_limit_total",
+      "Redis commands that were refused, and clients that were disconnected, for their size.",
+      shared_->over_limit_total);
   add(MetricKind::kCounter, "meridian_redis_refused_total",
       "Connections of Redis clients refused or closed because a limit was reached.",
       shared_->refused_total);

@@ -28,8 +28,7 @@ constexpr Duration kLeaveWithin = std::chrono::seconds(1);
 constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
 constexpr std::uint64_t kSweepsPerIdleCheck = 30;
-constexpr std::size_t kRequestsLeast = 4;        // that a connection may always have at the node
-constexpr std::size_t kWordsBeside = 64 * 1024;  // names and options beside a value
+constexpr std::size_t kRequestsLeast = 4;  // that a connection may always have at the node
 
 std::string ClientAddressOf(const tcp::endpoint& end, const boost::system::error_code& gone) {
   return gone ? "?" : JoinHostPort(UnmappedHost(end.address().to_string()), end.port());
@@ -44,13 +43,6 @@ Client NewClient(const tcp::socket& socket, std::uint64_t id, Subscriber& subscr
   client.local_address = ClientAddressOf(socket.local_endpoint(gone), gone);
   client.since = Now().monotonic;
   return client;
-}
-
-RespLimits LimitsOf(const RedisOptions& options) {
-  RespLimits limits;
-  limits.word_bytes_max = options.value_bytes_max + 1;  // the node says that it is too large
-  limits.command_bytes_max = limits.command_bytes_max + options.value_bytes_max + kWordsBeside;
-  return limits;
 }
 
 bool IsForHome(const api::Command& command) {
@@ -85,8 +77,7 @@ RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisLoop> loop)
               loop->shared->security ? loop->shared->security->tls() : TlsContext()),
       loop_(std::move(loop)),
       shared_(loop_->shared.get()),
-      conversation_(loop_->around, NewClient(stream_.socket(), ++shared_->last_id, *this),
-                    LimitsOf(shared_->options)),
+      conversation_(loop_->around, NewClient(stream_.socket(), ++shared_->last_id, *this), {}),
       backlog_(shared_->backlogs, shared_->options.backlog_bytes_max) {}
 
 void RedisSession::ShowClient() {
@@ -360,6 +351,8 @@ bool RedisSession::TakesTooMuch() const {
 
 void RedisSession::CloseForLimit() {
   ++shared_->refused_total;
+  loop_->around.on_over_limit(client(),
+                              "it was disconnected, because too much waits for it or for the node");
   Close();
 }
 

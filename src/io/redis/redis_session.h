@@ -53,7 +53,9 @@ struct RedisOptions {
   std::string host = "127.0.0.1";
   std::uint16_t port = 0;  // 0: any free one
   std::string node;        // its name
-  std::size_t value_bytes_max = std::size_t{1} << 20;
+  // Any connection loop may call these two. The second one logs a refusal at a limit.
+  std::function<CommandLimits()> limits = [] { return CommandLimits(); };
+  std::function<void(const std::string& who, const std::string& why)> on_over_limit{};
   std::size_t connections_max = 10'000;
   std::size_t requests_max = 4096;  // at the machine, of all connections; the others wait
   // Of all words and replies together that wait for something.
@@ -114,6 +116,7 @@ struct RedisShared {
   std::atomic<std::int64_t> fallbacks_total = 0;        // for want of a majority
   std::atomic<std::int64_t> large_fallbacks_total = 0;  // for the size of a key or a command
   std::atomic<std::int64_t> refused_total = 0;          // connections over the limits
+  std::atomic<std::int64_t> over_limit_total = 0;       // commands
 };
 
 // What the sessions of one connection loop share.

@@ -23,7 +23,7 @@ constexpr std::size_t kFrameBytesGoal = std::size_t{1} << 20;
 // relearn.
 constexpr std::size_t kClientsRemembered = 1024;
 // More than a request of the largest value takes; the client library fills frames to 1 MiB.
-constexpr std::size_t kRequestFrameMax = std::size_t{8} << 20;
+constexpr std::size_t kRequestFrameMax = kLargestValueBytes + (std::size_t{2} << 20);
 // What was answered before a shutdown still leaves.
 constexpr int kLingerMs = 500;
 

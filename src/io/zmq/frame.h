@@ -23,13 +23,14 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/command_limits.h"
 #include "base/ids.h"
 #include "base/protocol.h"
 #include "base/result.h"
 
 namespace meridian::io {
 
-inline constexpr std::size_t kFrameBytesMax = std::size_t{64} << 20;
+inline constexpr std::size_t kFrameBytesMax = kLargestMessageBytes;
 inline constexpr std::size_t kFrameItemsMax = std::size_t{1} << 16;
 // More than any header and the lengths of one item take.
 inline constexpr std::size_t kFrameOverheadMax = 96;

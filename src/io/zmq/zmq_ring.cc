@@ -13,6 +13,7 @@ constexpr int kGoodbyeMs = 300;
 
 // More than this waits for the machine's next turn, so that a flood cannot fill memory.
 constexpr int kRingFramesAWake = 256;
+constexpr std::size_t kRingBytesAWake = std::size_t{16} << 20;
 // Frames are cut about here, so that a long queue does not stall a peer's small messages.
 constexpr std::size_t kRingFrameGoal = std::size_t{1} << 20;
 
@@ -235,8 +236,7 @@ void ZmqRing::DropQueue(Peer& peer) {
 void ZmqRing::Drain() {
   std::size_t bytes = 0;
   zmq::message_t part;
-  for (int frames = 0; frames < kRingFramesAWake && bytes < 2 * options_.queue_bytes_max;
-       ++frames) {
+  for (int frames = 0; frames < kRingFramesAWake && bytes < kRingBytesAWake; ++frames) {
     if (!router_->Receive(part)) return router_->Wait();
     if (!part.more()) {  // an address without a frame
       ++counters_.frames_corrupt;

@@ -9,6 +9,7 @@
 #include "local/messages/view_messages.h"
 #include "topology/next_topology.h"
 #include "topology/placement_holders.h"
+#include "topology/size_settings.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
 
@@ -49,6 +50,9 @@ const char* UnmetFormatNeed(Format format, const topology::Topology& present,
   if (!Supports(format, Capability::kLinkSettings) && wanted.UsesFormat5() &&
       !present.UsesFormat5())
     return "`evict_above`, `links`, `filled_from`, `sentinel` and `sharded` need format 5";
+  if (!Supports(format, Capability::kLargeCommands) && HasLargeSizes(wanted.limits) &&
+      !HasLargeSizes(present.limits))
+    return "keys over 1,024 bytes and values over 4 MiB need format 5";
   return nullptr;
 }
 

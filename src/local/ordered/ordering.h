@@ -62,6 +62,7 @@ class Ordering final : public Part {
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;
+  std::uint64_t takeovers() const { return context_.takeovers; }
 
  private:
   crdt::PartitionKey PartitionOf(const BatchOrder& order) const;

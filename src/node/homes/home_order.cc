@@ -11,6 +11,7 @@
 #include "local/replica/local_rows.h"
 #include "node/home_backups/backup_run.h"
 #include "node/requests/key_request.h"
+#include "node/standbys/copy_rows.h"
 #include "node/standbys/logged_request.h"
 #include "topology/databases.h"
 #include "types/entry_reader.h"
@@ -91,7 +92,7 @@ class SequencersCopy final : public types::HomeSource {
       decided.decision.writes.push_back(
           {decided.keys.size(), std::move(row.value), 0, crdt::Stamp{row.stamp}});
       decided.keys.push_back({placement_, name.first, name.second, {}});
-      decided.before.push_back(rows_.Find(decided.keys.back()));
+      decided.before.push_back(WithEmptyValues(rows_.Find(decided.keys.back())));
     }
   }
 
@@ -118,6 +119,16 @@ types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId p
   return {topology.PartitionOfHome(placement), topology.partition_bits};
 }
 
+types::HomeTerms TermsOfHome(Moment now, const topology::Namespace& space,
+                             const topology::Ring& ring, std::uint64_t budget_bytes) {
+  return {.layout = LayoutOfHome(ring.topology(), space.placement),
+          .database = InfoOfDatabase(ring.topology(), space),
+          .now = now.wall,
+          .limits = api::LimitsIn(ring, budget_bytes),
+          .pages_values = ring.Supports(Capability::kPagedValues),
+          .renews_waits = ring.Supports(Capability::kRenewedWaits)};
+}
+
 api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::Topology& topology,
                                 PlacementId placement, local::LocalRows& rows,
                                 types::HomeSlot& slot, const HomeOrderTerms& given) {
@@ -126,6 +137,8 @@ api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::T
       step->kind == api::HomeBackupStep::Kind::kAwait) {
     return Refused(api::Status::kBadRequest, "the step of the backup is damaged");
   }
+  slot.effects().is_restore = transact.writes;
+  slot.rows().SetIndispensable(true);
   return HomeBackupRun(*step, topology, placement, rows, slot, given.awaited)
       .Run(given.journal.get());
 }
@@ -168,8 +181,8 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
       decided.decision.result = *std::move(refusal);
       return decided;
     }
-    types::HomeTerms terms{LayoutOfHome(topology, own.placement), InfoOfDatabase(topology, own),
-                           now.wall, topology.limits.key_bytes, topology.limits.value_bytes};
+    types::HomeTerms terms = TermsOfHome(
+        now, own, ring, api::IsHomeBackupStep(step) ? UINT64_MAX : options.memory_bytes);
     terms.notes_writes = logged.has_value();
     terms.why_no_room = WhyHomeHasNoRoom(now.monotonic, ring, given.shortage, given.member.get());
     SequencersCopy copy(rows, topology, own.placement);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "api/home_backup.h"
 #include "api/home_program.h"
 #include "api/perhaps_done.h"
 #include "api/region_rules.h"
@@ -61,11 +60,8 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
 
 void HomeRequests::Begin(Moment now, RequestTag tag, api::Transact step) {
   const topology::Namespace* const space = ring_.topology().FindNamespace(step.space);
-  std::optional<api::ClientAnswer> objection = ObjectionTo(space);
-  if (step.program.size() > api::ProgramBytesMaxOf(step)) {
-    objection = Refused(api::Status::kTooLarge, "a command or transaction has at most 8 MiB");
-  }
-  if (objection) return turn_.Reply(tag, api::EncodeAnswer(*objection));
+  if (const auto objection = ObjectionTo(space))
+    return turn_.Reply(tag, api::EncodeAnswer(*objection));
   ++begun_;
   Add(now, tag, std::move(step), space->id);
 }

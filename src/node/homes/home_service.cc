@@ -56,7 +56,9 @@ void HomeService::Leave() {
 bool HomeService::Serve(Moment now, RequestTag tag, api::KeyCommand& command) {
   auto* const step = std::get_if<api::Transact>(std::get_if<api::WriteCommand>(&command));
   if (step == nullptr || step->home_use == api::HomeUse::kNone) return false;
-  Begin(now, tag, std::move(*step));
+  const auto refusal =
+      api::BudgetObjection(api::LimitsIn(ring_, host_.options.memory_bytes), command);
+  refusal ? host_.turn.Reply(tag, api::EncodeAnswer(*refusal)) : Begin(now, tag, std::move(*step));
   return true;
 }
 
@@ -135,7 +137,15 @@ void HomeService::BeginSteps(Moment now) {
   logs_->BeginSteps(now);
 }
 
+// In each of these cases, keys may have changed without effects that the waiters have seen.
 bool HomeService::EndStep(Moment now, const local::BatchOutcome& outcome) {
+  const bool has_taken_over =
+      std::exchange(takeovers_, host_.ordering.takeovers()) != host_.ordering.takeovers();
+  const types::HomeEffects* const effects = outcome.effects.get();
+  const bool has_new_role = effects != nullptr && effects->step && !effects->step->events.empty();
+  if (has_taken_over || has_new_role || outcome.maybe ||
+      (effects != nullptr && effects->is_restore))
+    waiters_.Distrust(now.monotonic);
   return logs_->EndStep(now, outcome);
 }
 
@@ -158,6 +168,7 @@ void HomeService::OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer an
 
 void HomeService::EndTurn(Moment now) {
   for (HomeLogs::Decided& one : logs_->EndTurn(now)) {
+    if (!one.effects) waiters_.Distrust(now.monotonic);
     one.effects ? OnCommitted(now, one.id, std::move(one.answer), *one.effects)
                 : host_.finish(one.id, std::move(one.answer));
   }

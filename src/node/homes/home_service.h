@@ -136,6 +136,7 @@ class HomeService {
   std::vector<std::pair<std::uint64_t, Bytes>> own_answers_;  // These are to this node's own tries.
   std::vector<NamespaceId> ended_sweeps_;
   std::vector<std::pair<NamespaceId, Bytes>> notifications_;
+  std::uint64_t takeovers_ = 0;
   bool is_leaving_ = false;
 };
 

@@ -7,6 +7,10 @@
 // Nothing is popped for a waiter, so one that has gone takes nothing with it. If elements are still
 // there a moment after a waiter was woken, the next is. A waiter that is forgotten asks again.
 //
+// After its second, a probe keeps its place for a moment, and its client's node renews it by name.
+// So an idle worker costs the same for any number of keys. It has to probe again only if it may
+// have missed a change, and every minute or two.
+//
 // In Redis, whoever has pushed finds that BLMOVE has moved the element. So the answer to a request
 // that wakes such a waiter of this region is held until that has run, for a moment at most.
 
@@ -41,13 +45,15 @@ class HomeWaiters {
   void Add(Instant now, std::uint64_t id, NamespaceId space, types::HomeEffects::Wait wait,
            api::ClientAnswer answer);
   void OnReady(Instant now, const types::HomeEffects::Ready& ready);
+  // Keys may have changed unseen, so no probe that has run by now can be renewed.
+  void Distrust(Instant now);
   // Answers all waiters, so that they ask whoever leads the home next.
   void ReleaseAll();
   void Tick(Instant now);
   Instant NextDeadline() const;
   std::vector<EndedRequest> TakeEnded() { return std::exchange(ended_, {}); }
 
-  std::size_t size() const { return waiters_.size(); }
+  std::size_t size() const { return waiters_.size() - resting_.size(); }
 
  private:
   using Key = std::pair<NamespaceId, Bytes>;
@@ -57,11 +63,15 @@ class HomeWaiters {
     types::HomeEffects::Wait wait;
     Instant since;
     api::ClientAnswer answer;
+    Instant probed_at;
+    std::optional<std::uint64_t> request;  // It has none while it awaits its renewal.
+    Instant until{};  // Then the request is answered, or else the waiter is forgotten.
   };
   struct Line {
     std::map<std::optional<Bytes>, std::set<Place>> groups;
     std::uint64_t elements = 0;  // The key had so many when it was last written.
     Instant wake_again_at = kNever;
+    bool is_uncounted = false;  // The key may have something that `elements` does not tell of.
   };
   // It has woken a waiter that is about to move an element from the key.
   struct Waker {
@@ -71,12 +81,21 @@ class HomeWaiters {
   };
 
   void Wake(Instant now, const Key& key, std::uint64_t of_each_group);
+  void LookAgain(Instant now, const Key& key, Line& line);
+  void Hold(Instant now, std::uint64_t id, Waiter& waiter);
+  void EndHold(Instant now, std::uint64_t id);
+  // Returns the answer if the waiter has to probe again.
+  std::optional<api::ClientAnswer> Renew(Instant now, std::uint64_t request,
+                                         const types::HomeEffects::ProbeName& name,
+                                         api::ClientAnswer refusal);
   void Release(std::uint64_t id, bool is_woken);
 
   const RegionId home_;
   std::deque<Waker> wakers_;
   std::optional<Key> moved_from_;  // A mover was woken there by the last request.
   std::map<std::uint64_t, Waiter> waiters_;
+  std::map<types::HomeEffects::ProbeName, std::uint64_t> resting_;  // These await their renewal.
+  Instant trusted_from_{};
   std::map<Key, Line> lines_;
   TimerQueue holds_;
   std::deque<std::pair<Instant, Key>> looks_;

@@ -59,6 +59,7 @@ struct RingNodeOptions {
   EvictionOptions eviction;
   local::SummaryOptions summaries;
   local::KeyIndexOptions key_index;
+  std::uint64_t memory_bytes = 0;  // The limits of commands grow with this budget.
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
   std::size_t batch_answers_bytes_max = std::size_t{128} << 20;   // of all batches together
   std::size_t parked_messages_bytes_max = std::size_t{32} << 20;  // that wait for the disk

@@ -15,6 +15,13 @@ std::optional<Bytes> ValueOfCopyRow(const crdt::Row& row) {
 
 }  // namespace
 
+crdt::Row WithEmptyValues(crdt::Row row) {
+  for (crdt::Version& version : row.versions) {
+    if (version.value) version.value.emplace();
+  }
+  return row;
+}
+
 crdt::RowKey KeyOfHomeRow(const topology::Topology& topology, PlacementId placement,
                           const homelog::RowName& row) {
   if (row.space != NamespaceId{}) return {placement, row.space, row.key, {}};
@@ -27,8 +34,9 @@ CopyRows::Touched& CopyRows::Find(const homelog::RowName& row) {
   Touched& touched = at->second;
   if (is_new) {
     touched.key = KeyOfHomeRow(topology_, placement_, row);
-    touched.before = rows_.Find(touched.key);
-    touched.value = ValueOfCopyRow(touched.before);
+    crdt::Row stored = rows_.Find(touched.key);
+    touched.value = ValueOfCopyRow(stored);
+    touched.before = WithEmptyValues(std::move(stored));
   }
   return touched;
 }

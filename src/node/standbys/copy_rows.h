@@ -13,6 +13,9 @@
 
 namespace meridian::node {
 
+// A write in a home replaces all versions of its row, so a request need not keep their values.
+crdt::Row WithEmptyValues(crdt::Row row);
+
 crdt::RowKey KeyOfHomeRow(const topology::Topology& topology, PlacementId placement,
                           const homelog::RowName& row);
 

@@ -73,7 +73,8 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement,
                              .first_home = placement.home,
                              .survives_region = placement.survives == topology::Survives::kRegion,
                              .log_bytes_max = local::BudgetOf(topology.limits, space),
-                             .streams_pages = ring_.Supports(Capability::kPageStreams)};
+                             .streams_pages = ring_.Supports(Capability::kPageStreams),
+                             .echoes_beats = ring_.Supports(Capability::kLargeCommands)};
   for (const auto& [id, copies] : placement.replicas) {
     const topology::Region& region = *topology.FindRegion(id);
     settings.members[id] = region.name;

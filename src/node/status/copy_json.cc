@@ -67,6 +67,7 @@ std::string CopyJson(const topology::Ring& ring, local::Replica& replica, const 
 
 api::ClientAnswer CopyAnswer(const topology::Ring& ring, local::Replica& replica,
                              const api::GetCopy& command) {
+  if (auto objection = api::EmptyKeyObjection(command.key)) return *objection;
   if (auto objection = api::KeyObjection(ring, command.space, command.key)) return *objection;
   const topology::Namespace* space = ring.topology().FindNamespace(command.space);
   api::ClientAnswer answer;

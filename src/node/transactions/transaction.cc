@@ -13,12 +13,13 @@ namespace {
 
 // So many entries of an index in memory take about as long as one stored row.
 constexpr std::size_t kEntriesOfARowRead = 32;
-constexpr std::size_t kResultBytesMax = 2 * api::Transact::kBytesMax;
 
-api::ClientAnswer TooLargeForOneStep() {
-  return Refused(api::Status::kTooLarge,
-                 "an atomic transaction reads and writes at most 20,000 members or fields and 8 "
-                 "MiB, in 500,000 accesses; nothing was written: do it in parts");
+api::ClientAnswer TooLargeForOneStep(const CommandLimits& limits) {
+  return Refused(
+      api::Status::kTooLarge,
+      OverLimit("an atomic transaction reads and writes at most 20,000 members or fields and " +
+                MebibytesText(limits.word_bytes()) +
+                ", in 500,000 accesses; nothing was written: do it in parts"));
 }
 
 class TransactionSlot final : public types::OrderedSlot {
@@ -42,13 +43,16 @@ class TransactionSlot final : public types::OrderedSlot {
   }
 
   bool MayReturn(std::size_t bytes) override {
-    if (bytes <= kResultBytesMax) return true;
-    run_.Refuse(Refused(api::Status::kTooLarge, "this reads more than 16 MiB at once"));
+    if (bytes <= limits().reply_bytes()) return true;
+    run_.Refuse(Refused(api::Status::kTooLarge,
+                        limits().Exceeded("this reads more than " +
+                                          MebibytesText(limits().reply_bytes()) + " at once")));
     return false;
   }
 
   types::CombinedSets& ResumeCombining() override { return combined_ = {}; }
 
+  const CommandLimits& limits() const override { return run_.usage.limits; }
   bool Contains(ByteView name) const override { return SlotOf(name) == run_.slot; }
   std::uint64_t DigestOf(ByteView name) override { return Open(name).Digest(); }
   bool LoadValue(ByteView name) override {
@@ -79,10 +83,10 @@ class TransactionSlot final : public types::OrderedSlot {
     if (run_.waits) return decided;
     local::BatchDecision& decision = decided.decision;
     decision.is_met =
-        !run_.usage.IsTooLarge() && api::SizeOf(result) <= kResultBytesMax && !run_.no_room;
+        !run_.usage.IsTooLarge() && api::SizeOf(result) <= limits().reply_bytes() && !run_.no_room;
     decision.only_reads = !run_.may_write;
     decision.result =
-        decision.is_met ? std::move(result) : run_.no_room.value_or(TooLargeForOneStep());
+        decision.is_met ? std::move(result) : run_.no_room.value_or(TooLargeForOneStep(limits()));
     if (!decision.is_met || !run_.may_write) return decided;
     for (auto& [name, key] : keys_) key.MoveWritesTo(decided);
     return decided;
@@ -98,15 +102,23 @@ class TransactionSlot final : public types::OrderedSlot {
 template <class Program>
 local::BatchOrder OrderOfProgram(const crdt::RowKey& key, const topology::Ring& ring,
                                  local::Minter& minter, local::Shortage shortage, bool writes,
-                                 Program program) {
+                                 std::uint64_t budget_bytes, Program program) {
   local::BatchOrder order;
   order.keys.push_back(key.With(crdt::CounterElement()));  // no row has this name
   order.may_write = writes;
   order.decide_locally = [&ring, &minter, space = key.space, number = SlotOf(key.key), shortage,
-                          writes, program = std::move(program)](Moment now, local::LocalRows& copy,
-                                                                bool has_waited) {
-    TransactionSlot slot({copy, ring, minter, *ring.topology().FindNamespace(space), number,
-                          now.wall, shortage, writes, has_waited});
+                          writes, budget_bytes, program = std::move(program)](
+                             Moment now, local::LocalRows& copy, bool has_waited) {
+    TransactionSlot slot({copy,
+                          ring,
+                          minter,
+                          *ring.topology().FindNamespace(space),
+                          number,
+                          now.wall,
+                          shortage,
+                          writes,
+                          has_waited,
+                          {api::LimitsIn(ring, budget_bytes)}});
     return slot.Decide(program(now, slot));
   };
   return order;
@@ -119,7 +131,7 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           local::Minter& minter, local::Shortage shortage) {
   const bool writes = transact.writes;
   return OrderOfProgram(
-      key, ring, minter, shortage, writes,
+      key, ring, minter, shortage, writes, options.memory_bytes,
       [&options, transact = std::move(transact)](Moment now, TransactionSlot& slot) {
         return options.interpreter(transact, now, slot);
       });
@@ -129,7 +141,7 @@ local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& r
                                 local::Minter& minter,
                                 std::function<bool(types::OpenKey&)> is_due) {
   return OrderOfProgram(
-      key, ring, minter, {}, true,
+      key, ring, minter, {}, true, UINT64_MAX,
       [name = key.key, is_due = std::move(is_due)](Moment, TransactionSlot& slot) {
         TransactionKey& open = slot.Open(name);
         const bool deletes = is_due(open);

@@ -10,9 +10,11 @@ constexpr std::size_t kFirstElements = 8;
 constexpr std::size_t kRowsAtOnceMax = 1024;
 constexpr std::size_t kStorageKeyOverhead = 14;
 
+// Only the largest value counts, or concurrent writes could put a key beyond all limits.
 std::size_t ValueBytesIn(const crdt::Row& row) {
   std::size_t bytes = 0;
-  for (const crdt::Version& one : row.versions) bytes += one.value ? one.value->size() : 0;
+  for (const crdt::Version& one : row.versions)
+    bytes = std::max(bytes, one.value ? one.value->size() : 0);
   return bytes;
 }
 

@@ -21,12 +21,13 @@ struct TransactionUsage {
   static constexpr std::size_t kLookupsPerRowVisited = 8;
 
   bool IsOverworked() const { return work + lookups / kLookupsPerRowVisited > kWorkMax; }
-  bool MayRead() const { return rows_read <= kRowsMax && bytes_read <= api::Transact::kBytesMax; }
+  bool MayRead() const { return rows_read <= kRowsMax && bytes_read <= limits.word_bytes(); }
   bool IsTooLarge() const {
     return IsOverworked() || has_missed || rows_written > kRowsMax ||
-           bytes_written > api::Transact::kBytesMax;
+           bytes_written > limits.word_bytes();
   }
 
+  CommandLimits limits{};
   std::size_t work = 0;     // These are the rows that were visited. A large one counts for more.
   std::size_t lookups = 0;  // A command makes several, most of which find nothing.
   std::size_t rows_read = 0;

@@ -12,7 +12,6 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::int64_t kBitOffsetMax = (std::int64_t{1} << 32) - 1;  // This is Redis' own limit.
-constexpr std::size_t kBitmapBytesMax = std::size_t{4} << 20;  // No topology allows a larger value.
 constexpr std::size_t kBitSourcesBytesMax = std::size_t{64} << 20;
 constexpr std::size_t kBitmapBytesOfARow = 256;
 
@@ -28,7 +27,7 @@ std::optional<std::uint64_t> BitOffsetIn(ByteView word, unsigned unit_bits = 1) 
 // Returns a copy of the text that has at least so many bits. Otherwise the command has failed.
 std::optional<Bytes> GrownBitmap(ByteView text, std::uint64_t bits, Slot& slot, Reply& reply) {
   const std::size_t size = std::max(text.size(), (bits + 7) / 8);
-  if (size > kBitmapBytesMax) {
+  if (size > kLargestValueBytes) {
     reply.Error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
     return std::nullopt;
   }
@@ -134,7 +133,8 @@ void CombineBitmaps(Words words, Slot& slot, Reply& reply) {
     longest = std::max(longest, size);
     bytes += size;
   }
-  if (bytes > kBitSourcesBytesMax) return reply.Error("ERR the sources have more than 64 MiB");
+  if (bytes > kBitSourcesBytesMax)
+    return reply.Error(OverLimit("ERR the sources have more than 64 MiB"));
   if (!slot.Afford(bytes / kBitmapBytesOfARow)) return;
   // NOT is XOR with ones. Beyond the shortest source, AND gives zeros.
   Bytes result(is_and ? shortest : is_not ? longest : 0, '\xff');

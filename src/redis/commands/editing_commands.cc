@@ -14,8 +14,6 @@
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kOffsetMax = std::size_t{8} << 20;  // No transaction writes more.
-
 void AppendText(Words words, Slot& slot, Reply& reply) {
   std::optional<types::String> string = types::String::Open(slot, words[1]);
   if (!string) return reply.Error(kWrongType);
@@ -33,7 +31,7 @@ void SetRange(Words words, Slot& slot, Reply& reply) {
   const Bytes& part = words[3];
   if (part.empty()) return reply.Count(string->text().size());
   const auto at = static_cast<std::size_t>(*offset);
-  if (at > kOffsetMax)
+  if (at > kLargestValueBytes)
     return reply.Error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
   Bytes text(string->text());
   text.resize(std::max(text.size(), at + part.size()));

@@ -93,7 +93,7 @@ void ReplyWithMatches(Reply& reply, const GeoSearch& search, std::span<const Geo
     if (search.with_score) reply.Integer(static_cast<std::int64_t>(member.score));
     if (search.with_point) ReplyWithPoint(reply, GeoPointOf(member.score));
     if (reply.bytes().size() > kMatchesBytesMax)
-      return reply.Fail("ERR this reply has more than 128 MiB; ask for less at once");
+      return reply.Fail(OverLimit("ERR this reply has more than 128 MiB; ask for less at once"));
   }
 }
 

@@ -21,7 +21,8 @@ void ReplyWithSample(Words words, const types::Sample& sample, bool is_set, Repl
     if (has_pairs) reply.Array(2);
     reply.Text(sample.entries[place].name);
     if (has_values) reply.Text(sample.entries[place].text());
-    if (reply.bytes().size() > kSampleBytesMax) return reply.Fail("ERR this has more than 64 MiB");
+    if (reply.bytes().size() > kSampleBytesMax)
+      return reply.Fail(OverLimit("ERR this has more than 64 MiB"));
   }
 }
 

@@ -90,7 +90,7 @@ class ScriptCalls {
     if (failed_with(refusal_)) {
       run_->refusal = refusal_ + "; nothing was written";
     } else if (failed_with(limit)) {
-      run_->refusal = "ERR " + Bytes(limit) + "; nothing was written";
+      run_->refusal = OverLimit("ERR " + Bytes(limit) + "; nothing was written");
     }
   }
 
@@ -104,7 +104,7 @@ class ScriptCalls {
   // The message leaves after the commit, so its receivers cannot be counted. Scripts stop
   // publishing when they are told of none, so they are told of one.
   Bytes Publish(const RedisCommand& command, Words words) {
-    const ByteView why = HoldMessage(*run_, command, words);
+    const Bytes why = HoldMessage(*run_, command, words);
     return why.empty() ? ":1\r\n" : Refuse(why);
   }
 
@@ -208,7 +208,7 @@ void RunScriptCommand(ProgramRun& run, const RedisCommand& command, Words words,
                                           run.cpu_clock, run.script_budget, reply);
   if (home != nullptr) home->Select(*callers);  // A script selects only for itself.
   calls.OnResult(reply.bytes(), outcome.limit);
-  if (outcome.was_stopped) run.refusal = kScriptStopped;
+  if (outcome.was_stopped) run.refusal = run.script_budget.WhyStopped();
 }
 
 std::span<const RedisCommand> ScriptCommands() {

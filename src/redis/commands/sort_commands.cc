@@ -248,7 +248,8 @@ void ShowOrStoreSorted(Words words, Slot& slot, Reply& reply) {
       ? StoreSorted(*options.destination, *std::move(members), options, patterns, slot, reply)
       : ShowSorted(*members, options, patterns, reply);
   if (patterns.IsExhausted())
-    reply.Fail("ERR BY and GET may look up 100,000 keys and 64 MiB; ask for less at once");
+    reply.Fail(
+        OverLimit("ERR BY and GET may look up 100,000 keys and 64 MiB; ask for less at once"));
 }
 
 constexpr RedisCommand kSortCommands[] = {

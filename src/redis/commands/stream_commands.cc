@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "redis/command_table.h"
-#include "redis/home_program.h"
+#include "types/home/home_slot.h"
 #include "types/keys/stream_key.h"
 
 namespace meridian::redis {
@@ -447,7 +447,7 @@ class StreamReadRoom {
 
   bool is_full() const { return is_full_; }
   std::uint64_t PendingMax() const {
-    const std::size_t left = kWork - std::min(kWork, slot_.rows().work());
+    const std::size_t left = WorkMax() - std::min(WorkMax(), slot_.rows().work());
     return is_bounded_ ? 1 + left / WorkOfADelivery() : read_.count;
   }
 
@@ -458,8 +458,9 @@ class StreamReadRoom {
     replied_ += framed(2) + text(id.Text()) + framed(fields.size()) + (fields.empty() ? 1 : 0);
     for (const Bytes& field : fields) replied_ += text(field);
     if (is_pending) written_ += kBytesOfAPendingEntry + read_.consumer.size();
-    const bool fits = replied_ <= HomeRepliesBytesMax(slot_.database().unit().may_write) &&
-                      written_ <= kWrittenBytes && slot_.rows().work() + work <= kWork;
+    const bool fits =
+        replied_ <= slot_.limits().home_reply_bytes(slot_.database().unit().may_write) &&
+        written_ <= WrittenBytesMax() && slot_.rows().work() + work <= WorkMax();
     is_full_ |= std::exchange(has_any_, true) && is_bounded_ && !fits;
     return !is_full_;
   }
@@ -483,12 +484,12 @@ class StreamReadRoom {
   }
 
  private:
-  // The rest of these two limits is for saving the pages.
-  static constexpr std::size_t kWork = types::HomeRows::kWorkMax / 10 * 9;
-  static constexpr std::size_t kWrittenBytes = types::HomeRows::kWrittenBytesMax / 10 * 9;
   static constexpr std::size_t kFrameOfAStream = 40;
   static constexpr std::size_t kBytesOfAPendingEntry = 88;
 
+  // The rest of these two limits is for saving the pages.
+  std::size_t WorkMax() const { return slot_.limits().home_work() / 10 * 9; }
+  std::size_t WrittenBytesMax() const { return slot_.limits().home_written_bytes() / 10 * 9; }
   // The entry is read, sought among the pending ones, and stored there with its consumer's name.
   std::size_t WorkOfADelivery() const { return 3 + read_.consumer.size() / 32; }
 

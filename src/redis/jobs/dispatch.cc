@@ -16,6 +16,7 @@
 #include "redis/jobs/global_wait.h"
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
+#include "redis/jobs/in_slices.h"
 #include "redis/jobs/steps.h"
 #include "redis/text.h"
 
@@ -128,6 +129,7 @@ void OnStep(Call& call, std::size_t followers) {
   const std::optional<Fallback> fallback = FallbackAfter(call, answer);
   if (!fallback) return call.FailWith(answer);
   CountFallback(call, *fallback);
+  if (*fallback == Fallback::kTooLarge && IsTooLongForParts(call) && RunInSlices(call)) return;
   // Without a sequencer only plain SETs write, and each of those waits for its own write.
   const Handler handler = call.command->run.handle;
   *fallback == Fallback::kNoMajority ? RunInParts(call, handler) : RunWithoutStep(call, handler);

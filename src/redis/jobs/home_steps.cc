@@ -40,7 +40,7 @@ Call& MemberOf(Call& call, std::size_t place) {
 void MoveScriptsOut(const Call& call, api::HomeUnit& unit, std::vector<Bytes>& scripts) {
   std::size_t bytes = 0;  // Beyond the limit, the node refuses all of it.
   for (std::vector<Bytes>& words : unit.commands) {
-    if (!FindCommand(words[0])->Has(kScript) || bytes > api::Transact::kBytesMax) continue;
+    if (!FindCommand(words[0])->Has(kScript) || bytes > kLargestLimits.word_bytes()) continue;
     if (call.around->scripts != nullptr)
       call.around->scripts->Resolve(words, IsReadOnly(*call.client));
     const auto known = std::ranges::find(scripts, words[1]);
@@ -144,17 +144,23 @@ struct HomeWait {
   std::uint64_t timeout_ms = 0;  // This is 0 until the home has said how long the command waits.
   bool may_have_popped = false;  // One of them was given up.
   std::vector<Bytes> audited_flushes{};
+  Bytes key{};  // This is its first one.
 };
 
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait = {});
+void RenewWait(Call& call, std::uint64_t probe, HomeWait wait);
 
-void OnBlocked(Call& call, api::HomeBlock block, bool is_woken, bool may_have_popped) {
-  const HomeWait wait{block.timeout_ms, may_have_popped};
+// Requires a result with a block. That of a refused renewal has no timeout.
+void OnBlocked(Call& call, api::HomeResult result, bool is_woken, HomeWait wait) {
+  api::HomeBlock& block = result.block.value();
+  wait.timeout_ms = std::max(wait.timeout_ms, block.timeout_ms);
+  wait.audited_flushes.clear();
   call.is_blocked = true;
   call.received = call.now.monotonic;  // Waiting is no latency.
   if (!block.words.empty()) call.words = std::move(block.words);
   if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits, wait);
-  if (block.timeout_ms != 0 && WaitedMsOf(call) >= block.timeout_ms) return call.reply.NullArray();
+  if (wait.timeout_ms != 0 && WaitedMsOf(call) >= wait.timeout_ms) return call.reply.NullArray();
+  if (!result.numbers.empty()) return RenewWait(call, result.numbers[0], std::move(wait));
   SendToHome(call, api::HomeTask::kProbe, wait);
 }
 
@@ -196,7 +202,8 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
   call.may_have_written = false;
   const bool may_have_popped = sent.wait.may_have_popped;
   if (OutlastsOutage(call, sent, answer)) {
-    return OnBlocked(call, {sent.wait.timeout_ms}, false, may_have_popped || answer.maybe);
+    return OnBlocked(call, {.block = api::HomeBlock{}}, false,
+                     {sent.wait.timeout_ms, may_have_popped || answer.maybe});
   }
   std::optional<api::HomeResult> result = api::HomeResultIn(answer);
   if (!result || result->units.size() > writes.size()) {
@@ -215,15 +222,32 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
   }
   const api::HomeNote note = api::HomeNoteIn(answer);
   if (result->block && sent.is_one_too_many) {
-    return call.Fail("ERR " + std::to_string(kBlockedClientsMax) +
-                     " clients are blocked at this node already; use more nodes");
+    return call.Fail(OverLimit("ERR " + std::to_string(kBlockedClientsMax) +
+                               " clients are blocked at this node already; use more nodes"));
   }
-  if (result->block)
-    return OnBlocked(call, *std::move(result->block), note.is_woken, may_have_popped);
+  if (result->block) return OnBlocked(call, *std::move(result), note.is_woken, sent.wait);
   if (!result->names.empty()) return AuditFlushes(call, result->names, sent.wait);
   if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
   MemberOf(call, result->units.size() - 1).owed = note.owed;
   OnUnits(call, std::move(result->units));
+}
+
+void AskHome(Call& call, api::Transact step, SentToHome sent) {
+  if (call.command->Has(kBlocks)) {
+    step.home_use = api::HomeUse::kBlocking;
+    sent.wait.key = step.key;
+  }
+  call.least_room = sent.writes.size() * kRoomOfAUnit;
+  std::vector<api::Command> steps;
+  steps.emplace_back(std::move(step));
+  call.Ask(std::move(steps), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
+}
+
+void RenewWait(Call& call, std::uint64_t probe, HomeWait wait) {
+  const api::HomeProgram program{.task = api::HomeTask::kRenew, .cursor = probe};
+  api::Transact step = api::HomeStepOf(call.database.space, program, false, wait.key);
+  step.options.timeout_ms = kProbePatienceMs;
+  AskHome(call, std::move(step), {{false}, call.now.monotonic, std::move(wait)});
 }
 
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
@@ -259,14 +283,10 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
       api::HomeStepOf(call.database.space, program, std::ranges::count(writes, true) != 0,
                       keys.empty() ? ByteView() : keys[0]);
   if (is_probe) step.options.timeout_ms = kProbePatienceMs;
-  if (call.command->Has(kBlocks)) step.home_use = api::HomeUse::kBlocking;
-  call.least_room = writes.size() * kRoomOfAUnit;
-  std::vector<api::Command> steps;
-  steps.emplace_back(std::move(step));
   const auto& blocked_count = call.around->blocked_count;
   SentToHome sent{std::move(writes), call.now.monotonic, std::move(wait),
                   !call.is_blocked && blocked_count && blocked_count() >= kBlockedClientsMax};
-  call.Ask(std::move(steps), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
+  AskHome(call, std::move(step), std::move(sent));
 }
 
 }  // namespace

@@ -71,8 +71,9 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
       whole.entries.push_back(std::move(entry));
     }
     if (whole.bytes > call.answer_bytes_max) {
-      return call.Fail("ERR the key exceeds " + std::to_string(call.answer_bytes_max >> 20) +
-                       " MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
+      return call.Fail(OverLimit("ERR the key exceeds " +
+                                 std::to_string(call.answer_bytes_max >> 20) +
+                                 " MiB; read it in parts, with SSCAN, HSCAN or ZSCAN"));
     }
     whole.next.after = std::move(page.next);
     if (!whole.next.after.empty()) return AskPage(call, place);
@@ -112,7 +113,17 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
 
 }  // namespace
 
+// Each member or field becomes a request that repeats the key.
+bool IsTooLongForParts(const Call& call) {
+  static constexpr std::size_t kKeysBytesMax = std::size_t{64} << 20;
+  const std::size_t words = call.words.size();
+  return words > CommandLimits().words() ||
+         (call.command->last_key == 1 && call.words[1].size() * words > kKeysBytesMax);
+}
+
 void RunInParts(Call& call, PartsHandler handler) {
+  if (IsTooLongForParts(call) && !call.command->Has(kSplitsBySlot))
+    return call.Fail(OverLimit("ERR this command has too many arguments to run in parts"));
   std::make_shared<PartsJob>(call, std::move(handler))->Run(call);
 }
 
@@ -125,6 +136,7 @@ void RunAtEnd(Call& call, Call::Then last) {
 }
 
 void RefuseInParts(Call& call, ByteView error) {
+  if (IsTooLongForParts(call)) return call.Fail(error);
   QuorumSlot unread(call);
   unread.BeginRun(EpochMilliseconds(call.now.wall));
   call.command->run.handle(call.words, unread, call.reply);

@@ -21,4 +21,7 @@ void RunAtEnd(Call& call, Call::Then last);
 // words are wrong, and otherwise this one.
 void RefuseInParts(Call& call, ByteView error);
 
+// Whether all of its requests together would take too much memory.
+bool IsTooLongForParts(const Call& call);
+
 }  // namespace meridian::redis

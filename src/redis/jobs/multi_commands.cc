@@ -11,6 +11,7 @@
 
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
+#include "redis/activity.h"
 #include "redis/command_table.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/jobs/earlier_release.h"
@@ -55,8 +56,14 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void GoOn(Call& call) {
     for (; next_ < commands_.size() && !replies_[next_].empty(); ++next_)
       bytes_ += replies_[next_].size();
-    if (bytes_ > kRepliesBytesMax) return GiveUp(call, "ERR the replies have more than 64 MiB");
-    if (next_ == commands_.size()) return End(call);
+    if (bytes_ > kRepliesBytesMax)
+      return GiveUp(call, OverLimit("ERR the replies have more than 64 MiB"));
+    if (next_ == commands_.size()) {
+      for (const Bytes& reply : replies_) {
+        if (ReportIfOverLimit(call, reply)) break;
+      }
+      return End(call);
+    }
     call.takes_failures = true;
     if (std::vector<Places> steps = NextSteps(call.database); !steps.empty()) {
       return Send(call, {}, std::move(steps));
@@ -98,12 +105,12 @@ class Execution : public std::enable_shared_from_this<Execution> {
       Program program = watching;
       for (const std::size_t place : places) {
         program.commands.push_back(commands_[place]);
-        if (call.around->scripts == nullptr || script_bytes > api::Transact::kBytesMax) continue;
+        if (call.around->scripts == nullptr || script_bytes > kLargestLimits.word_bytes()) continue;
         call.around->scripts->Resolve(program.commands.back(), IsReadOnly(*call.client));
         script_bytes += program.commands.back()[1].size();
       }
       transactions.emplace_back(TransactOf(call, std::move(program)));
-      if (script_bytes > api::Transact::kBytesMax) break;  // The other steps follow later.
+      if (script_bytes > kLargestLimits.word_bytes()) break;  // The other steps follow later.
     }
     call.Ask(std::move(transactions),
              [self = shared_from_this(), steps = std::move(steps),

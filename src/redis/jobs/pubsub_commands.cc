@@ -17,6 +17,7 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kNameBytesMax = 1024;
+constexpr std::size_t kEventPrefixBytes = 32;  // A longer key's events have a channel too.
 // These three are for each client. Patterns are fewer, because each message is matched with all.
 constexpr std::size_t kChannelsMax = 100'000;
 constexpr std::size_t kPatternsMax = 4096;
@@ -67,8 +68,13 @@ void SubscribeTo(Call& call, Topic topic) {
   Subscriptions& all = *call.around->subscriptions;
   Subscriber& who = *call.client->subscriber;
   const std::vector<Bytes> names(call.words.begin() + 1, call.words.end());
-  if (std::ranges::any_of(names, [](const Bytes& name) { return name.size() > kNameBytesMax; })) {
-    return call.reply.Error("ERR the name of a channel has at most 1024 bytes");
+  const std::size_t key_bytes = call.around->Limits().key_bytes;
+  const std::size_t most =
+      key_bytes > kNameBytesMax ? key_bytes + kEventPrefixBytes : kNameBytesMax;
+  if (std::ranges::any_of(names, [&](const Bytes& name) { return name.size() > most; })) {
+    return call.reply.Error(
+        OverLimit("ERR the name of a channel has at most " + std::to_string(most) + " bytes",
+                  "see limits.key_bytes in the topology"));
   }
   const Subscriptions::Names& own = all.NamesOf(topic, who);
   std::size_t count = own.size();
@@ -80,13 +86,12 @@ void SubscribeTo(Call& call, Topic topic) {
   }
   if (count > (topic == Topic::kPattern ? kPatternsMax : kChannelsMax)) {
     return call.reply.Error(
-        "ERR a client can subscribe to at most 100,000 channels and 4,096 patterns");
+        OverLimit("ERR a client can subscribe to at most 100,000 channels and 4,096 patterns"));
   }
   const bool is_small = bytes == 0 || all.BytesOf(who) + bytes <= kSubscribedBytesAlwaysGranted;
   if (!is_small && !all.HasRoomFor(bytes)) {
-    return call.reply.Error(
-        "ERR this node has no memory for more subscriptions; raise its --memory, or use more "
-        "nodes");
+    return call.reply.Error(OverLimit("ERR this node has no memory for more subscriptions",
+                                      "raise its --memory, or use more nodes"));
   }
   for (const Bytes& name : names) {
     all.Add(topic, name, who);

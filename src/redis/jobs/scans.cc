@@ -191,7 +191,7 @@ void KeysMatching(Call& call) {
       keys->push_back(std::move(key.key));
     }
     if (bytes <= kNamesBytesMax) return true;
-    asked.reply.Error("ERR the key names exceed 64 MiB; use SCAN");
+    asked.reply.Error(OverLimit("ERR the key names exceed 64 MiB; use SCAN"));
     return false;
   };
   const auto reply = [keys](Call& asked) {

@@ -17,9 +17,7 @@ namespace meridian::redis {
 namespace {
 
 // cjson cannot be interrupted and has buffers outside the sandbox, so its input is bounded.
-constexpr std::size_t kJsonTextBytesMax = 2 << 20;
 constexpr std::ptrdiff_t kJsonTokensMax = 500'000;
-constexpr std::size_t kJsonValueBytesMax = 8 << 20;
 constexpr std::size_t kBytesPerJsonValue = 16;
 constexpr std::size_t kStepsPerJsonValue = 50;
 constexpr int kJsonDepthMax = 1000;
@@ -38,7 +36,10 @@ void MeasureValueOnTop(lua_State* lua, int depth, std::size_t& bytes) {
   const std::size_t text_bytes = lua_type(lua, -1) == LUA_TSTRING ? lua_objlen(lua, -1) : 0;
   LuaSandbox::Count(lua, kStepsPerJsonValue + text_bytes);
   bytes += kBytesPerJsonValue + text_bytes;
-  if (bytes > kJsonValueBytesMax) LuaSandbox::RaiseLimit(lua, "Cannot serialise more than 8 MiB");
+  if (const CommandLimits& limits = LuaSandbox::LimitsOf(lua); bytes > limits.word_bytes()) {
+    LuaSandbox::RaiseLimit(
+        lua, limits.Exceeded("Cannot serialise more than " + MebibytesText(limits.word_bytes())));
+  }
   if (!lua_istable(lua, -1)) return;
   if (depth > kJsonDepthMax) luaL_error(lua, "Cannot serialise, excessive nesting (%d)", depth);
   luaL_checkstack(lua, 2, "JSON");
@@ -58,8 +59,10 @@ int GuardDecode(lua_State* lua) {
   const ByteView text = TextAt(lua, 1);
   LuaSandbox::Count(lua, 2 * text.size());
   const auto is_token = [](char c) { return c == '[' || c == '{' || c == ',' || c == ':'; };
-  if (text.size() > kJsonTextBytesMax || std::ranges::count_if(text, is_token) > kJsonTokensMax)
-    return LuaSandbox::RaiseLimit(lua, "Cannot decode more than 2 MiB or 500,000 values");
+  const std::size_t most = LuaSandbox::LimitsOf(lua).json_bytes();
+  if (text.size() > most || std::ranges::count_if(text, is_token) > kJsonTokensMax)
+    return LuaSandbox::RaiseLimit(
+        lua, "Cannot decode more than " + MebibytesText(most) + " or 500,000 values");
   return CallOriginal(lua);
 }
 

@@ -180,9 +180,9 @@ LuaSandbox& LuaSandbox::Of(lua_State* lua) {
   return *static_cast<LuaSandbox*>(self);
 }
 
-int LuaSandbox::RaiseLimit(lua_State* lua, const char* limit) {
+int LuaSandbox::RaiseLimit(lua_State* lua, const Bytes& limit) {
   Of(lua).limit_ = limit;
-  return luaL_error(lua, "%s", limit);
+  return luaL_error(lua, "%s", limit.c_str());
 }
 
 void LuaSandbox::CallUninterrupted(lua_State* lua, int arguments) {
@@ -215,7 +215,8 @@ void LuaSandbox::WatchEvery(std::uint64_t steps) {
 
 void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::size_t after) {
   LuaSandbox& sandbox = *static_cast<LuaSandbox*>(self);
-  if (after > before && after - before > kBytesMax - std::min(kBytesMax, sandbox.bytes_)) {
+  const std::size_t most = sandbox.budget_.limits.script_memory();
+  if (after > before && after - before > most - std::min(most, sandbox.bytes_)) {
     sandbox.is_spent_ = true;
     if (!sandbox.may_overdraw_) return nullptr;
   }

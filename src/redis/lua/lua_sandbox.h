@@ -28,8 +28,6 @@ namespace meridian::redis {
 
 class LuaSandbox {
  public:
-  static constexpr std::size_t kBytesMax = 32 << 20;
-
   // `budget` must outlive this object.
   LuaSandbox(ScriptBudget& budget, CpuClock clock);
 
@@ -37,10 +35,11 @@ class LuaSandbox {
   std::optional<Bytes> Run(const std::function<void(lua_State*)>& body);
   bool is_spent() const { return is_spent_; }
   // This is the last text that RaiseLimit was given, or empty.
-  ByteView limit() const { return limit_; }
+  const Bytes& limit() const { return limit_; }
 
-  // Raises an error for something that Redis would have done. `limit` must be a literal.
-  static int RaiseLimit(lua_State* lua, const char* limit);
+  // Raises an error for something that Redis would have done.
+  static int RaiseLimit(lua_State* lua, const Bytes& limit);
+  static const CommandLimits& LimitsOf(lua_State* lua) { return Of(lua).budget_.limits; }
 
   // Counts the work of a C function. It takes effect at one of the next instructions.
   static void Count(lua_State* lua, std::uint64_t steps) { Of(lua).budget_.steps += steps; }
@@ -69,7 +68,7 @@ class LuaSandbox {
   std::uint64_t watch_every_ = 0;  // So many steps pass between two looks at the budget.
   std::uint64_t watched_at_ = 0;
   std::size_t bytes_ = 0;
-  ByteView limit_;
+  Bytes limit_;
   bool is_spent_ = false;
   bool may_overdraw_ = false;
 };

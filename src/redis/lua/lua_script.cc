@@ -12,8 +12,6 @@
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kScriptWordsBytesMax = 8 << 20;  // of a command
-constexpr std::uint64_t kStepsOfACommand = 800;
 constexpr std::uint64_t kStepsOfADigest = 200;
 constexpr std::size_t kCommandBytesPerStep = 8;  // This goes for its words and its reply.
 constexpr std::uint64_t kStepsOfACaughtError = 1000;
@@ -33,6 +31,7 @@ template <bool kRaises>
 int CallRedis(lua_State* lua) {
   std::vector<Bytes> words;
   std::size_t bytes = 0;
+  const CommandLimits& limits = LuaSandbox::LimitsOf(lua);
   const auto refuse = [lua](const char* why) {
     PushTagged(lua, "err", why);
     return kRaises ? lua_error(lua) : 1;
@@ -44,13 +43,15 @@ int CallRedis(lua_State* lua) {
     if (lua_isstring(lua, i) == 0)
       return refuse("ERR Lua redis lib command arguments must be strings or integers");
     bytes += words.emplace_back(WordAt(lua, i)).size();
-    if (bytes > kScriptWordsBytesMax)
-      return LuaSandbox::RaiseLimit(lua, "a command has at most 8 MiB");
+    if (bytes > limits.word_bytes())
+      return LuaSandbox::RaiseLimit(
+          lua, limits.Exceeded("a command has at most " + MebibytesText(limits.word_bytes())));
   }
   const Script& script = ScriptOf(lua);
   const Bytes reply =
       LuaSandbox::RunCommand(lua, [&] { return script.call(std::move(words), script.resp); });
-  LuaSandbox::Count(lua, kStepsOfACommand + (bytes + reply.size()) / kCommandBytesPerStep);
+  LuaSandbox::Count(lua, ScriptBudget::kStepsMax / limits.script_commands() +
+                             (bytes + reply.size()) / kCommandBytesPerStep);
   ByteView rest = reply;
   PushReply(lua, rest);
   return kRaises && reply[0] == '-' ? lua_error(lua) : 1;

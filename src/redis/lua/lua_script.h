@@ -27,7 +27,7 @@ struct Script {
 
 struct ScriptOutcome {
   bool was_stopped = false;
-  ByteView limit{};  // This is the last one that raised an error, which the script may have caught.
+  Bytes limit{};  // This is the last one that raised an error, which the script may have caught.
 };
 
 // Replies with its result or its error. Its work is added to `budget`.

@@ -13,7 +13,6 @@ namespace meridian::redis {
 namespace {
 
 constexpr int kNestingMax = 64;
-constexpr std::size_t kResultBytesMax = 8 << 20;
 
 void PushMapOrSet(lua_State* lua, bool is_map, std::int64_t entries, ByteView& rest) {
   lua_newtable(lua);
@@ -61,9 +60,12 @@ class ResultWriter {
       : lua_(lua), inner_(inner), reply_(&reply) {}
 
   void Write(int depth) {
-    if (depth > kNestingMax || reply_->bytes().size() > kResultBytesMax) {
+    const CommandLimits& limits = LuaSandbox::LimitsOf(lua_);
+    if (depth > kNestingMax || reply_->bytes().size() > limits.word_bytes()) {
       LuaSandbox::RaiseLimit(
-          lua_, "the result is too deep or too large: a script may return 64 levels and 8 MiB");
+          lua_, limits.Exceeded(
+                    "the result is too deep or too large: a script may return 64 levels and " +
+                    MebibytesText(limits.word_bytes())));
     }
     luaL_checkstack(lua_, 4, "the result");
     lua_istable(lua_, -1) ? AddTable(depth) : AddScalar();

@@ -11,13 +11,10 @@
 #include <cstdint>
 
 #include "base/bytes.h"
+#include "base/command_limits.h"
 #include "base/time.h"
 
 namespace meridian::redis {
-
-inline constexpr ByteView kScriptStopped =
-    "ERR the script has needed more than 100 million steps, 2 s of CPU or 32 MiB, and was stopped; "
-    "nothing was written";
 
 struct ScriptBudget {
   static constexpr std::uint64_t kStepsMax = 100'000'000;
@@ -31,10 +28,16 @@ struct ScriptBudget {
     return (steps > kStepsMax && time() > kAlwaysGranted) || lua_time > kLuaTimeMax ||
            time() > kTimeMax;
   }
+  Bytes WhyStopped() const {
+    return OverLimit("ERR the script has needed more than 100 million steps, 2 s of CPU or " +
+                     MebibytesText(limits.script_memory()) +
+                     ", and was stopped; nothing was written");
+  }
 
   std::uint64_t steps = 0;
   Duration lua_time{};
   Duration command_time{};  // This is the server's own work inside redis.call.
+  CommandLimits limits{};
 };
 
 }  // namespace meridian::redis

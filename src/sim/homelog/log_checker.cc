@@ -102,7 +102,8 @@ void LogChecker::Finish(const LogDisk& home, const std::map<RegionId, const LogD
     if (rows.contains(push.item)) continue;
     if (!may_lose()) Complain("an answered push is lost");
     const auto kept = kept_until_ms_.find(push.entry.at.term);
-    if (kept != kept_until_ms_.end() && push.entry.time_ms > kept->second + kLostMsMax)
+    if (kept != kept_until_ms_.end() &&
+        push.entry.time_ms > kept->second + kLostMsMax * (has_large_entries_ ? 4 : 1))
       Complain("an election has lost more than a lease of writes");
     const auto disk = disks.find(push.entry.at.term.home.region);
     if (push.is_listable && disk != disks.end() && !IsListed(push, *disk->second))

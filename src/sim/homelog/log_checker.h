@@ -5,7 +5,7 @@
 //     survives: region    a read sees every earlier answered push, and none of those is lost
 //                         a push is answered only when a second region has held it
 //     survives: node      no home runs a request after a later one of its generation has
-//                         an election loses at most a lease of writes
+//                         an election loses at most a lease of writes, or four behind a large entry
 //     after any loss      the old home lists each answered push that is gone, if it has its disks
 
 #pragma once
@@ -25,6 +25,7 @@ class LogChecker {
  public:
   explicit LogChecker(bool survives_region) : survives_region_(survives_region) {}
 
+  void ExpectLargeEntries() { has_large_entries_ = true; }
   void OnWritten(RegionId region, const homelog::State& before, const LogDisk& disk);
   void OnRun(const homelog::Term& term);
   void OnPushAnswered(const Bytes& item, const homelog::EntryHeader& entry);
@@ -61,6 +62,7 @@ class LogChecker {
   std::map<homelog::Position, homelog::Voters> voters_at_;  // These entries have changed them.
   homelog::State forced_;  // This was the state of the forced copy, just before that.
   homelog::Generation forced_generation_;
+  bool has_large_entries_ = false;
   bool was_forced_ = false;
   bool may_lose_ = false;
   std::vector<std::string> violations_;

@@ -34,7 +34,7 @@ RegionId RegionOfLetter(char letter) {
   return {static_cast<std::uint16_t>(letter - 'A' + 1)};
 }
 
-std::string DrawLogSchedule(Random random) {
+std::string DrawLogSchedule(Random random, bool has_large_entries) {
   const std::string names = random.OneIn(3) ? "AB" : "ABC";
   const auto name = [&] { return std::string(1, names[random.Below(names.size())]); };
   Words verbs = {"crash", "switch",  "destroy", "save", "restore",
@@ -43,8 +43,10 @@ std::string DrawLogSchedule(Random random) {
   random.Shuffle(verbs);
   verbs.resize(5);
   std::string schedule = (random.OneIn(3) ? "node " : "region ") + names;
+  if (has_large_entries) schedule += ", enlarge";
   for (int round = 0; round < 7; ++round) {
     if (random.Chance(0.7)) schedule += ", heal";
+    if (has_large_entries && random.OneIn(2)) schedule.append(", clog ").append(names);
     if (random.OneIn(2)) {
       schedule += ", cut " + name();
     } else {
@@ -91,6 +93,8 @@ class LogPlay {
     is_rebuilding_ = is_rebuilding_ && !world_.IsWhole();
     if (verb == "wait") return world_.RunFor(seconds(8));
     if (verb == "heal") return world_.Heal();
+    if (verb == "enlarge") return world_.EnlargeEntries();
+    if (verb == "forge") return world_.ForgeEchoes();
     if (verb == "serves") return IsServing() ? void() : world_.checker().Complain("no home serves");
     if (const auto command = kLogCommands.find(words.back()); command != kLogCommands.end()) {
       for (const char letter : verb) world_.Send(RegionOfLetter(letter), command->second);
@@ -122,6 +126,7 @@ class LogPlay {
   void Strike(const Words& words, RegionId region) {
     const std::string& verb = words.at(0);
     if (verb == "cut") world_.Lose({{}, region});
+    if (verb == "clog") world_.Clog(region);
     if (verb == "lose") world_.Lose({kMessageKinds.at(words.at(1)), region});
     if (verb == "slow") world_.Delay({kMessageKinds.at(words.at(1)), region});
     if (verb == "switch" || verb == "crash") world_.SwitchSequencer(region, verb == "crash");
@@ -191,7 +196,8 @@ class LogPlay {
 
 LogReport RunLogSchedule(std::uint64_t seed, std::string schedule,
                          const std::function<void(const std::string&)>& show) {
-  if (schedule.empty()) schedule = DrawLogSchedule(Random(HashOf("log schedule", seed)));
+  if (schedule.empty())
+    schedule = DrawLogSchedule(Random(HashOf("log schedule", seed)), seed % 5 == 0);
   const std::vector<Words> steps = StepsOf(schedule);
   LogPlay play(steps.at(0), Random(seed), show);
   for (std::size_t i = 1; i < steps.size(); ++i) {

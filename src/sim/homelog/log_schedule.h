@@ -8,6 +8,8 @@
 //     A PUSH, A MOVE, A DEL, A READ     a request reaches that region
 //     cut A, heal                       nothing reaches it or leaves it
 //     lose append AB, slow vote C       messages of a kind to those regions
+//     enlarge, clog B                   all requests count as large; only beats reach that region
+//     forge                             a planted bug: standbys echo what they have not heard
 //     switch A, crash A                 its other node takes over, with or without a restart
 //     destroy A, save A, restore A      its disks are wiped, copied, or put back
 //     skew A                            its clock runs ten times as fast, under `region` only

@@ -26,7 +26,10 @@ std::string LetterOf(RegionId id) {
 
 LogWorld::LogWorld(std::uint16_t regions, bool survives_region, Random random, Show show)
     : random_(random), show_(std::move(show)), checker_(survives_region) {
-  settings_ = {.first_home = {1}, .survives_region = survives_region, .streams_pages = true};
+  settings_ = {.first_home = {1},
+               .survives_region = survives_region,
+               .streams_pages = true,
+               .echoes_beats = true};
   for (std::uint16_t id = 1; id <= regions; ++id) settings_.members[{id}] = LetterOf({id});
   for (const auto& [id, name] : settings_.members) {
     Region& region = regions_[id];
@@ -191,7 +194,10 @@ void LogWorld::Carry(RegionId from, const homelog::Addressed& addressed) {
   const RegionId to = addressed.to;
   const Path path(addressed.message.kind, to);
   if (lost_.contains(path) || lost_.contains({{}, from}) || lost_.contains({{}, to})) return;
-  const Bytes encoded = Encode(addressed.message);
+  homelog::Message carried = addressed.message;
+  if (clogged_.contains(to)) carried.append.entries.clear();
+  if (forges_echoes_) carried.notes.echo.index = UINT64_MAX;
+  const Bytes encoded = Encode(carried);
   const std::uint64_t luck = is_calm_ ? 50 : random_.Below(100);
   for (int copies = luck < 3 ? 0 : luck < 97 ? 1 : 2; copies != 0; --copies) {
     const bool is_late = delayed_.contains(path) || (!is_calm_ && random_.OneIn(30));
@@ -203,7 +209,17 @@ void LogWorld::Carry(RegionId from, const homelog::Addressed& addressed) {
   }
 }
 
+void LogWorld::EnlargeEntries() {
+  checker_.ExpectLargeEntries();
+  settings_.usual_entry_rows = 0;
+  for (auto& [id, region] : regions_) {
+    region.settings.usual_entry_rows = 0;
+    for (const auto& node : region.nodes) node->member.Configure(region.settings);
+  }
+}
+
 void LogWorld::Heal() {
+  clogged_.clear();
   lost_.clear();
   delayed_.clear();
 }

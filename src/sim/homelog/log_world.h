@@ -35,6 +35,12 @@ class LogWorld {
 
   void Lose(const Path& path) { lost_.insert(path); }
   void Delay(const Path& path) { delayed_.insert(path); }
+  // From now on, every request counts as a large one.
+  void EnlargeEntries();
+  // Appends reach the region without their entries, as beats do that overtake a large one.
+  void Clog(RegionId id) { clogged_.insert(id); }
+  // This plants a bug: standbys echo beats that they have not heard.
+  void ForgeEchoes() { forges_echoes_ = true; }
   void Heal();
   // From now on nothing fails, and all clocks run alike.
   void Calm();
@@ -104,6 +110,8 @@ class LogWorld {
   std::map<RegionId, Region> regions_;
   std::set<Path> lost_;
   std::set<Path> delayed_;
+  std::set<RegionId> clogged_;
+  bool forges_echoes_ = false;
   std::map<std::uint64_t, int> tries_left_;  // These are keyed by order.
   bool is_calm_ = false;
   LogChecker checker_;

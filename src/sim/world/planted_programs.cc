@@ -125,6 +125,7 @@ class PlantedSlot final : public types::OrderedSlot {
   Random Dice() override { return slot_.Dice(); }
   bool IsSpoiled() const override { return slot_.IsSpoiled(); }
   bool Afford(std::size_t rows) override { return slot_.Afford(rows); }
+  const CommandLimits& limits() const override { return slot_.limits(); }
   bool MayReturn(std::size_t bytes) override { return slot_.MayReturn(bytes); }
   types::CombinedSets& ResumeCombining() override { return slot_.ResumeCombining(); }
   bool Contains(ByteView name) const override { return slot_.Contains(name); }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "api/home_program.h"
+#include "api/request_rules.h"
 #include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
@@ -46,6 +47,9 @@ RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
 
 redis::Surroundings RedisConnection::MakeSurroundings() const {
   redis::Surroundings around;
+  const CommandLimits limits =
+      api::LimitsIn(cluster_.ring_node(node_).ring(), cluster_.memory_bytes());
+  around.limits = [limits] { return limits; };
   around.write_bytes = options_.write_bytes;
   around.databases = [this] {
     const topology::Topology& topology = cluster_.topology();

@@ -340,6 +340,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
   options.key_index = options_.key_index;
+  options.memory_bytes = options_.memory_bytes;
   options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;

@@ -137,6 +137,7 @@ struct ClusterOptions {
   CacheOptions cache;
   std::uint64_t cache_seed = 0;
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
+  std::uint64_t memory_bytes = 0;  // Only the limits of commands follow this budget.
   wan::LargeMessageOptions large_messages;
   // Returns how long each run of a transaction keeps its node busy. Without it, none does.
   std::function<Duration(const api::Transact&)> run_time;
@@ -219,6 +220,7 @@ class SimCluster {
   std::uint32_t NextNodeNumber(RegionId region) const;
   const std::vector<ProcessId>& gateways() const { return gateways_; }
   const Signer& signer() const { return signer_; }
+  std::uint64_t memory_bytes() const { return options_.memory_bytes; }
   Plant plant() const { return options_.plant; }
 
  private:

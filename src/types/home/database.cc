@@ -16,10 +16,8 @@ bool HomeUnitState::AdmitChange() {
 }
 
 HomeKey& HomeDatabase::Open(ByteView name) {
-  if (name.size() > unit_.terms.key_bytes_max) {
-    unit_.rows.Refuse(SlotRefusal::Cause::kInvalid,
-                      "the key has " + std::to_string(name.size()) + " bytes; at most " +
-                          std::to_string(unit_.terms.key_bytes_max) + " are allowed");
+  if (const std::size_t allowed = unit_.terms.limits.key_bytes; name.size() > allowed) {
+    unit_.rows.Refuse(SlotRefusal::Cause::kInvalid, KeyTooLarge(name.size(), allowed));
     name = {};
   }
   Afford(1);
@@ -87,9 +85,11 @@ bool HomeDatabase::CollectGarbage(std::size_t pages_max) {
     pages.push_back(*page);
     if (page->second != 0) break;  // Its children are enough for one step.
   }
-  garbage().Erase(0, pages.size());
-  is_garbage_changed_ |= !pages.empty();
-  for (const auto& [page, height] : pages) Tree::Shred(*this, page, height);
+  std::size_t erased = 0;
+  for (; erased < pages.size() && (erased == 0 || !unit_.rows.IsFull()); ++erased)
+    Tree::Shred(*this, pages[erased].first, pages[erased].second);
+  garbage().Erase(0, erased);
+  is_garbage_changed_ |= erased != 0;
   return !garbage().empty();
 }
 

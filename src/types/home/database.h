@@ -20,8 +20,9 @@ struct HomeTerms {
   HomeLayout layout;
   HomeDatabaseInfo database{};
   WallTime now{};
-  std::size_t key_bytes_max = 1024;
-  std::size_t value_bytes_max = std::size_t{1} << 20;
+  CommandLimits limits{};
+  bool pages_values = false;  // These two are capabilities of the format.
+  bool renews_waits = false;
   std::string why_no_room{};  // If this is set, keys may only shrink.
   bool notes_writes = false;  // The effects list the commands that have changed something.
 };
@@ -86,6 +87,7 @@ class HomeDatabase final : public PageStore {
   void ErasePage(std::uint64_t page) override;
   void AbandonPage(std::uint64_t page, std::uint8_t height) override;
   void ReportDamage() override;
+  bool PagesLargeEntries() const override { return unit_.terms.pages_values; }
   bool Afford(std::size_t entries) override { return unit_.rows.Afford(entries); }
 
  private:

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include <utility>
 #include "base/bytes.h"
 #include "base/ids.h"
 
@@ -26,14 +27,17 @@ struct HomeEffects {
     std::uint64_t wakes = 0;     // So many waiters of each group are to try again.
     std::uint64_t elements = 0;  // So many could be popped from it now.
   };
+  // These are the sender and the number of a probe.
+  using ProbeName = std::pair<ProcessId, std::uint64_t>;
   // The request has found nothing, and its answer is held back.
   struct Wait {
     std::vector<Bytes> keys;
     // Waiters of one group compete for elements. Those without any are all woken.
     std::optional<Bytes> group;
     std::uint64_t waited_ms = 0;
-    std::uint64_t hold_ms = 0;
+    std::uint64_t left_ms = 0;
     RegionId mover{};  // This is its client's region if it moves an element to another list.
+    std::optional<ProbeName> name{};  // With this, it can be renewed.
   };
   struct Deadline {
     NamespaceId space;
@@ -49,6 +53,8 @@ struct HomeEffects {
   NamespaceId space{};  // This is the request's own database.
   std::vector<Ready> ready{};
   std::optional<Wait> wait{};
+  std::optional<ProbeName> renewed{};
+  bool is_restore = false;  // It has written rows without a look at their keys.
   std::vector<Deadline> deadlines{};
   std::vector<NamespaceId> littered{};  // These databases have something new to be erased.
   std::vector<Bytes> notifications{};   // These are bodies of broadcasts.

@@ -14,6 +14,8 @@ namespace meridian::types {
 namespace {
 
 constexpr std::uint8_t kKeyRecordVersion = 1;
+// Release 0.4 would take such a string for an empty one, if it came there in a backup.
+constexpr std::uint8_t kPagedStringVersion = 2;
 constexpr std::size_t kFieldsSweptAtOnce = 32;
 constexpr std::uint64_t kEntriesOfAnEstimate = 16;
 constexpr std::uint64_t kBytesOfARowsFrame = 64;
@@ -65,7 +67,9 @@ void HomeKey::Load() {
     deleted_at_ = stored.stamp;
     return;
   }
-  Result<Record> record = DecodeVersioned<Record>(kKeyRecordVersion, *stored.value);
+  const bool is_paged = stored.value->starts_with(static_cast<char>(kPagedStringVersion));
+  Result<Record> record =
+      DecodeVersioned<Record>(is_paged ? kPagedStringVersion : kKeyRecordVersion, *stored.value);
   if (!record) return database_.ReportDamage();
   SwapContents(*record);
   kind_ = record->kind;
@@ -162,10 +166,8 @@ bool HomeKey::Change(Watch watch) {
 bool HomeKey::Grow(Kind kind, std::size_t value_bytes, Watch watch) {
   const HomeTerms& terms = database_.unit().terms;
   HomeRows& rows = database_.unit().rows;
-  if (value_bytes > terms.value_bytes_max) {
-    rows.Refuse(SlotRefusal::Cause::kInvalid,
-                "the value has " + std::to_string(value_bytes) + " bytes; at most " +
-                    std::to_string(terms.value_bytes_max) + " are allowed");
+  if (value_bytes > terms.limits.value_bytes) {
+    rows.Refuse(SlotRefusal::Cause::kInvalid, ValueTooLarge(value_bytes, terms.limits.value_bytes));
   }
   if (!database_.unit().may_grow) rows.Refuse(SlotRefusal::Cause::kUnavailable, terms.why_no_room);
   if (!rows.Afford(1) || !Change(watch)) return false;
@@ -181,7 +183,7 @@ bool HomeKey::Grow(Kind kind, std::size_t value_bytes, Watch watch) {
 void HomeKey::Reset() {
   entries_.Clear();
   index_.Clear();
-  head_.clear();
+  Bytes().swap(head_);  // A command may erase many keys, which all stay open.
   has_type_ = false;
   deadline_ms_ = 0;
   id_ = 0;
@@ -190,6 +192,7 @@ void HomeKey::Reset() {
 void HomeKey::Erase() {
   if (!has_type_ || !Change()) return;
   Reset();
+  database_.unit().rows.Release(database_.info().space, row_);
   if (change_) change_->was_erased = true;
 }
 
@@ -203,7 +206,14 @@ void HomeKey::Clear(Kind kind) {
 void HomeKey::Replace(ByteView value, std::uint64_t ttl_ms) {
   Bytes own(value);  // It may point into this key.
   if (!Grow(Kind::kRegister, value.size())) return;
-  head_ = std::move(own);
+  if (own.size() > Tree::kRootEntryBytesMax && database_.PagesLargeEntries()) {
+    head_.clear();
+    entries_.empty() ? entries_.Insert(0, {{}, std::move(own)})
+                     : entries_.Replace(0, std::move(own));
+  } else {
+    entries_.Clear();
+    head_ = std::move(own);
+  }
   const std::uint64_t deadline_ms = DeadlineAfter(database_.now_ms(), ttl_ms);
   if (std::exchange(deadline_ms_, deadline_ms) == deadline_ms || deadline_ms == 0) return;
   has_new_deadline_ = true;
@@ -331,9 +341,10 @@ void HomeKey::Save() {
     if (std::exchange(needs_new_version_, false)) ++version_;
     entries_.Save();
     index_.Save();
+    const bool is_paged = kind_ == Kind::kRegister && !entries_.empty();
     Record record{kind_, database_.control().generation, id_, version_, deadline_ms_};
     SwapContents(record);
-    value = EncodeVersioned(kKeyRecordVersion, record);
+    value = EncodeVersioned(is_paged ? kPagedStringVersion : kKeyRecordVersion, record);
     SwapContents(record);
   }
   unit.rows.Write(database_.info().space, row_, std::move(value));

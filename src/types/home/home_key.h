@@ -1,7 +1,7 @@
 // A key of a home. It has one type, and one row with the roots of up to two trees.
 //
 //     type          head          entries                       index
-//     string        the value
+//     string        the value     the value instead, if it is large
 //     hash                        hash of the name, name        deadline, name: fields with a TTL
 //     set                         the same
 //     sorted set                  the same                      score, name
@@ -94,6 +94,8 @@ class HomeKey final : public OpenKey, private RankedNames {
 
   // Removes so many members of a sorted set, from this rank on. It reads only the two ends.
   void RemoveRanks(std::uint64_t rank, std::uint64_t count);
+  // Whether these members are so large that removing them one by one would be too much work.
+  bool AreRanksLarge(std::uint64_t rank, std::uint64_t count);
   EntryPage ScanEntries(std::uint64_t cursor, std::uint64_t count);
   // This is an estimate from some of its entries.
   std::uint64_t StoredBytes();

@@ -97,7 +97,8 @@ std::optional<Bytes> HomeKey::IndexNameOf(ByteView name, ByteView stored) const 
 
 std::optional<Item> HomeKey::Find(Kind kind, ByteView name) {
   if (!has_type_ || kind != kind_) return std::nullopt;
-  if (!crdt::IsCollection(kind)) return Item{.value = head_};
+  if (!crdt::IsCollection(kind))
+    return Item{.value = entries_.empty() ? head_ : entries_.At(0).value};
   database_.Afford(1);
   const Bytes* const stored = entries_.Find(StoredNameOf(name));
   return stored == nullptr ? std::nullopt : ItemOf(name, *stored);
@@ -252,6 +253,15 @@ void HomeKey::RemoveRanks(std::uint64_t rank, std::uint64_t count) {
   SetContentsChanged();
   index_.Erase(rank, count);
   has_new_deadline_ = true;
+}
+
+bool HomeKey::AreRanksLarge(std::uint64_t rank, std::uint64_t count) {
+  std::size_t bytes = 0;
+  index_.Visit(rank, rank + count, Direction::kForward, [&](std::uint64_t, const TreeEntry& entry) {
+    bytes += entry.name.size();
+    return bytes < kScannedBytes;
+  });
+  return bytes >= kScannedBytes;
 }
 
 // Writes between two steps shift the ranks. An entry that is passed over is met in the next lap.

@@ -9,7 +9,6 @@
 namespace meridian::types {
 namespace {
 
-constexpr std::size_t kReturnedBytesMax = std::size_t{16} << 20;
 // One page of a scan looks at so many rows at most.
 constexpr std::size_t kScannedRowsMax = 2000;
 constexpr std::size_t kScannedRowsLeast = 16;
@@ -27,8 +26,10 @@ Random HomeSlot::Dice() {
 }
 
 bool HomeSlot::MayReturn(std::size_t bytes) {
-  if (bytes <= kReturnedBytesMax) return true;
-  rows_.Refuse(SlotRefusal::Cause::kInvalid, "this reads more than 16 MiB at once");
+  if (bytes <= limits().reply_bytes()) return true;
+  rows_.Refuse(SlotRefusal::Cause::kInvalid,
+               limits().Exceeded("this reads more than " + MebibytesText(limits().reply_bytes()) +
+                                 " at once"));
   return false;
 }
 
@@ -99,6 +100,7 @@ void HomeSlot::Block(Blocking blocking) {
 
 void HomeSlot::Begin(UnitTerms terms) {
   unit_terms_ = terms;
+  rows_.SetIndispensable(terms.is_owed);
   unit_.emplace(
       HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed || terms_.why_no_room.empty()});
   blocking_.reset();

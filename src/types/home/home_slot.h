@@ -45,7 +45,7 @@ class HomeSlot final : public OrderedSlot {
 
   // `source` must outlive this object.
   HomeSlot(HomeSource& source, HomeTerms terms)
-      : source_(source), terms_(std::move(terms)), rows_(source, terms_.now) {}
+      : source_(source), terms_(std::move(terms)), rows_(source, terms_.now, terms_.limits) {}
 
   HomeKey& Open(ByteView name) override { return database().Open(name); }
   std::uint64_t now_ms() const override { return EpochMilliseconds(terms_.now); }
@@ -55,6 +55,7 @@ class HomeSlot final : public OrderedSlot {
   bool MayReturn(std::size_t bytes) override;
   CombinedSets& ResumeCombining() override { return combined_ = {}; }
   HomeSlot* home() override { return this; }
+  const CommandLimits& limits() const override { return terms_.limits; }
   bool Contains(ByteView) const override { return true; }
   std::uint64_t DigestOf(ByteView name) override { return Open(name).Digest(); }
   bool LoadValue(ByteView) override { return true; }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/count_text.h"
 #include "base/hash.h"
 #include "crdt/hybrid_clock.h"
 
@@ -11,6 +12,7 @@ namespace {
 
 // Reading a row takes about as long as visiting so many entries of a page.
 constexpr std::size_t kWorkOfARead = 4;
+constexpr std::size_t kReleasedBytesOfOneWork = 2048;
 constexpr std::size_t kPartOfAFullRequest = 8;
 
 std::size_t BytesOfValue(const StoredValue& stored) {
@@ -32,13 +34,31 @@ HomeRows::Cached* HomeRows::Find(NamespaceId space, const Bytes& row) {
 
 const StoredValue& HomeRows::Read(NamespaceId space, const Bytes& row) {
   static const StoredValue kNothing;
-  const Cached* const cached = Find(space, row);
-  return cached == nullptr ? kNothing : *cached;
+  Cached* const cached = Find(space, row);
+  if (cached == nullptr) return kNothing;
+  if (cached->is_released) {
+    *cached = Cached{source_.Read(space, row)};
+    usage_.read_bytes += BytesOfValue(*cached);
+  }
+  return *cached;
+}
+
+void HomeRows::Release(NamespaceId space, const Bytes& row) {
+  if (const auto at = cached_.find({space, row}); at != cached_.end()) Release(at->second);
+}
+
+void HomeRows::Release(Cached& cached) {
+  if (cached.is_written || !cached.value) return;
+  usage_.released_bytes += cached.value->size();
+  usage_.work += cached.value->size() / kReleasedBytesOfOneWork;
+  cached.value.reset();
+  cached.is_released = true;
 }
 
 void HomeRows::Write(NamespaceId space, const Bytes& row, std::optional<Bytes> value) {
   Cached* const cached = Find(space, row);
   if (cached == nullptr) return;
+  if (!value) Release(*cached);
   Cached written{{std::move(value), std::max(crdt::Stamp::Of(now_).packed, cached->stamp) + 1},
                  true};
   if (cached->is_written) {
@@ -82,7 +102,7 @@ void HomeRows::Rollback() {
 }
 
 bool HomeRows::Afford(std::size_t work) {
-  usage_.work += std::min(work, kWorkMax + 1);
+  usage_.work += std::min(work, limits_.home_work() + 1);
   return !IsTooLarge();
 }
 
@@ -91,27 +111,36 @@ void HomeRows::Refuse(SlotRefusal::Cause cause, std::string message) {
 }
 
 std::optional<SlotRefusal> HomeRows::TakeRefusal() {
-  const char* const limit = ExceededLimit();
-  if (limit == nullptr) return std::exchange(refusal_, std::nullopt);
-  return SlotRefusal{
-      SlotRefusal::Cause::kInvalid,
-      std::string("a command, script or transaction may ") + limit + "; do it in parts"};
+  if (!IsTooLarge()) return std::exchange(refusal_, std::nullopt);
+  return SlotRefusal{SlotRefusal::Cause::kInvalid,
+                     limits_.Exceeded("a command, script or transaction may " +
+                                      TextOf(ExceededLimit()) + "; do it in parts")};
 }
 
-const char* HomeRows::ExceededLimit() const {
-  if (usage_.written_rows > kWrittenRowsMax) return "write or delete 20,000 keys or pages";
-  if (usage_.written_bytes > kWrittenBytesMax) return "write 16 MiB";
-  if (usage_.read_bytes > kReadBytesMax) return "read 32 MiB";
-  if (usage_.work <= kWorkMax) return nullptr;
-  return "do the work of reading 500,000 elements, and one that it sorts or removes counts several "
-         "times";
+HomeRows::Limit HomeRows::ExceededLimit() const {
+  if (usage_.written_rows > limits_.home_written_rows()) return Limit::kWrittenRows;
+  if (usage_.written_bytes > limits_.home_written_bytes() / 2 * (is_indispensable_ ? 3 : 2))
+    return Limit::kWrittenBytes;
+  if (usage_.read_bytes > limits_.home_read_bytes() + usage_.released_bytes)
+    return Limit::kReadBytes;
+  return usage_.work > limits_.home_work() ? Limit::kWork : Limit::kNone;
+}
+
+std::string HomeRows::TextOf(Limit limit) const {
+  if (limit == Limit::kWrittenRows)
+    return "write or delete " + FormatCount(limits_.home_written_rows()) + " keys or pages";
+  if (limit == Limit::kWrittenBytes) return "write " + MebibytesText(limits_.home_written_bytes());
+  if (limit == Limit::kReadBytes) return "read " + MebibytesText(limits_.home_read_bytes());
+  return "do the work of reading " + FormatCount(limits_.home_work()) +
+         " elements, and one that it sorts or removes counts several times";
 }
 
 bool HomeRows::IsFull() const {
-  return usage_.work > kWorkMax / kPartOfAFullRequest ||
-         usage_.read_bytes > kReadBytesMax / kPartOfAFullRequest ||
-         usage_.written_rows > kWrittenRowsMax / kPartOfAFullRequest ||
-         usage_.written_bytes > kWrittenBytesMax / kPartOfAFullRequest;
+  static constexpr CommandLimits kLeast;
+  return usage_.work > kLeast.home_work() / kPartOfAFullRequest ||
+         usage_.read_bytes > kLeast.home_read_bytes() / kPartOfAFullRequest ||
+         usage_.written_rows > kLeast.home_written_rows() / kPartOfAFullRequest ||
+         usage_.written_bytes > kLeast.home_written_bytes() / kPartOfAFullRequest;
 }
 
 }  // namespace meridian::types

@@ -60,30 +60,31 @@ class HomeRows {
   using Name = std::pair<NamespaceId, Bytes>;
   struct Cached : StoredValue {
     bool is_written = false;
+    bool is_released = false;  // Its value would have to be read again.
   };
 
-  static constexpr std::size_t kWorkMax = 500'000;  // The node does nothing else meanwhile.
-  static constexpr std::size_t kReadBytesMax = std::size_t{32} << 20;
-  static constexpr std::size_t kWrittenRowsMax = 20'000;
-  static constexpr std::size_t kWrittenBytesMax = std::size_t{16} << 20;
-
   // `source` must outlive this object.
-  HomeRows(HomeSource& source, WallTime now) : source_(source), now_(now) {}
+  HomeRows(HomeSource& source, WallTime now, const CommandLimits& limits)
+      : source_(source), now_(now), limits_(limits) {}
 
-  // The result is valid until the row is written.
+  // The result is valid until the row is written or released.
   const StoredValue& Read(NamespaceId space, const Bytes& row);
   // Without a value, this deletes the row.
   void Write(NamespaceId space, const Bytes& row, std::optional<Bytes> value);
+  // The row is about to be deleted. Its value is dropped, and counts only as work from now on.
+  void Release(NamespaceId space, const Bytes& row);
   RowListing List(NamespaceId space, PositionRange range, std::size_t rows_max);
   void Commit();
   void Rollback();
 
+  // What brings back data that the home has had must not fail, and so may write half as much again.
+  void SetIndispensable(bool is_indispensable) { is_indispensable_ = is_indispensable; }
   bool Afford(std::size_t work);
   // Only the first refusal is kept.
   void Refuse(SlotRefusal::Cause cause, std::string message);
   std::optional<SlotRefusal> TakeRefusal();
   bool IsSpoiled() const { return refusal_ || IsTooLarge(); }
-  bool IsTooLarge() const { return ExceededLimit() != nullptr; }
+  bool IsTooLarge() const { return ExceededLimit() != Limit::kNone; }
   // Whether the request has done enough for one turn of the node.
   bool IsFull() const;
   std::size_t work() const { return usage_.work; }
@@ -92,19 +93,25 @@ class HomeRows {
   std::map<Name, Cached>& cached() { return cached_; }
 
  private:
+  enum class Limit : std::uint8_t { kNone, kWrittenRows, kWrittenBytes, kReadBytes, kWork };
   struct Usage {
     std::size_t work = 0;
     std::size_t read_bytes = 0;
+    std::size_t released_bytes = 0;
     std::size_t written_rows = 0;
     std::size_t written_bytes = 0;
   };
 
   Cached* Find(NamespaceId space, const Bytes& row);
-  // Returns null, or the limit in words that follow "may".
-  const char* ExceededLimit() const;
+  void Release(Cached& cached);
+  Limit ExceededLimit() const;
+  // Returns words that follow "may".
+  std::string TextOf(Limit limit) const;
 
   HomeSource& source_;
   const WallTime now_;
+  const CommandLimits limits_;
+  bool is_indispensable_ = false;
   std::map<Name, Cached> cached_;
   std::vector<std::pair<Cached*, Cached>> undo_;
   Usage usage_;

@@ -36,6 +36,11 @@ bool IsOverfull(const TreeNode& node) {
   return bytes > Tree::kPageBytes && width >= (node.height == 0 ? 2 : kSplitChildrenLeast);
 }
 
+bool IsOneLargeEntry(const TreeNode& node) {
+  return node.entries.size() == 1 &&
+         node.entries[0].name.size() + node.entries[0].value.size() > Tree::kRootEntryBytesMax;
+}
+
 // Returns the shortest name that is above `lower` and not above `upper`.
 Bytes BoundBetween(ByteView lower, ByteView upper) {
   const auto shared = std::ranges::mismatch(lower, upper).in2 - upper.begin();
@@ -74,6 +79,21 @@ void SplitChild(TreeNode& parent, std::size_t place, Growth growth) {
                          std::move(right));
   SplitChild(parent, place + 1, Growth::kMiddle);
   SplitChild(parent, place, Growth::kMiddle);
+}
+
+// Gives the entry a leaf beside that of a large one, whose page then need not be written again.
+void AddLeafBeside(TreeNode& parent, std::size_t place, bool is_behind, TreeEntry entry) {
+  TreeNode::Child& large = parent.children[place];
+  const Bytes& name = large.node->entries[0].name;
+  TreeNode::Child added{.count = 1, .node = std::make_unique<TreeNode>()};
+  added.bound = is_behind ? BoundBetween(name, entry.name)
+                          : std::exchange(large.bound, BoundBetween(entry.name, name));
+  added.node->entries.push_back(std::move(entry));
+  added.node->is_changed = true;
+  large.count = 1;
+  parent.children.insert(
+      parent.children.begin() + static_cast<std::ptrdiff_t>(place) + (is_behind ? 1 : 0),
+      std::move(added));
 }
 
 std::unique_ptr<TreeNode> ReadNode(PageStore& pages, std::uint64_t page, std::uint8_t height) {
@@ -214,23 +234,34 @@ void Tree::Rebalance(const Path& path) {
     SplitChild(*step.node, step.place, growth);
   }
   while (IsOverfull(root_)) {
-    TreeNode::Child only{.count = size(), .node = std::make_unique<TreeNode>(std::move(root_))};
-    only.node->is_changed = true;
-    root_ = {.height = static_cast<std::uint8_t>(only.node->height + 1)};
-    root_.children.push_back(std::move(only));
+    Deepen();
     SplitChild(root_, 0, growth);
   }
+}
+
+void Tree::Deepen() {
+  TreeNode::Child only{.count = size(), .node = std::make_unique<TreeNode>(std::move(root_))};
+  only.node->is_changed = true;
+  root_ = {.height = static_cast<std::uint8_t>(only.node->height + 1)};
+  root_.children.push_back(std::move(only));
 }
 
 void Tree::InsertAt(const Path& path, TreeEntry entry) {
   if (path.steps.empty()) return;
   for (const auto [node, place] : path.steps) {
+    if (node->height == 0) break;
     node->is_changed = true;
-    if (node->height != 0) ++node->children[place].count;
+    ++node->children[place].count;
   }
   const auto [leaf, place] = path.steps.back();
-  leaf->entries.insert(leaf->entries.begin() + static_cast<std::ptrdiff_t>(place),
-                       std::move(entry));
+  if (leaf != &root_ && IsOneLargeEntry(*leaf)) {
+    const Step& above = path.steps[path.steps.size() - 2];
+    AddLeafBeside(*above.node, above.place, place != 0, std::move(entry));
+  } else {
+    leaf->is_changed = true;
+    leaf->entries.insert(leaf->entries.begin() + static_cast<std::ptrdiff_t>(place),
+                         std::move(entry));
+  }
   Rebalance(path);
 }
 
@@ -285,11 +316,12 @@ void Tree::Erase(std::uint64_t rank, std::uint64_t count) {
   if (count == 0) return;
   EraseIn(root_, rank, rank + count);
   while (root_.children.size() == 1 && Load(root_, root_.children.front()) != nullptr) {
+    if (IsOneLargeEntry(*root_.children.front().node) && pages_->PagesLargeEntries()) break;
     const TreeNode::Child only = std::move(root_.children.front());
     if (only.page != 0) pages_->ErasePage(only.page);
     root_ = std::move(*only.node);
   }
-  if (root_.children.empty()) root_.height = 0;
+  if (root_.children.empty() && root_.entries.empty()) root_ = {};
 }
 
 std::uint64_t Tree::RankOf(ByteView name) {
@@ -333,6 +365,7 @@ void Tree::SaveBelow(TreeNode& node) {
 }
 
 void Tree::Save() {
+  if (IsOneLargeEntry(root_) && pages_->PagesLargeEntries()) Deepen();
   SaveBelow(root_);
 }
 

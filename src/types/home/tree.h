@@ -34,6 +34,8 @@ class PageStore {
   // The page, and all below it, are to be erased later. A leaf has the height 0.
   virtual void AbandonPage(std::uint64_t page, std::uint8_t height) = 0;
   virtual void ReportDamage() = 0;
+  // Whether a large entry gets a page even if it is the only one of its tree.
+  virtual bool PagesLargeEntries() const { return false; }
   // Counts so many entries as work. Returns false, and spoils the run, if that is too much.
   virtual bool Afford(std::size_t entries) = 0;
 
@@ -89,6 +91,8 @@ class Tree {
   static constexpr std::size_t kChildrenMax = 128;
   // With its frame, a full page stays below the size from which rows go to blob files.
   static constexpr std::size_t kPageBytes = 3584;
+  // Without larger entries in its row, a key of any size is cheap to look at and to delete.
+  static constexpr std::size_t kRootEntryBytesMax = 8192;
 
   // `pages` must outlive this object.
   explicit Tree(PageStore& pages) : pages_(&pages) {}
@@ -144,6 +148,8 @@ class Tree {
   static TreeEntry* EntryAt(const Path& path);
   bool Traverse(TreeNode& node, std::uint64_t first, Walk& walk);
   void InsertAt(const Path& path, TreeEntry entry);
+  // Makes the root the only child of a new one.
+  void Deepen();
   void ReplaceAt(const Path& path, Bytes value);
   // Splits what has become too full. `rank` is where the tree has grown.
   void Rebalance(const Path& path);

@@ -69,9 +69,11 @@ void SortedSet::RemoveMembers(std::span<const ScoredName> members) {
 }
 
 void SortedSet::RemoveRanks(const Ranking& ranking, RankSpan ranks) {
-  if (ranks.count >= kMembersWorthAMark) {
+  HomeKey* const home = key().home();
+  if (ranks.count >= kMembersWorthAMark ||
+      (home != nullptr && home->AreRanksLarge(ranks.first, ranks.count))) {
     if (ranks.count == ranking.size()) return key().Clear(Kind::kSortedSet);
-    if (HomeKey* const home = key().home()) return home->RemoveRanks(ranks.first, ranks.count);
+    if (home != nullptr) return home->RemoveRanks(ranks.first, ranks.count);
   }
   RemoveMembers(Slice(ranking, ranks));
 }

@@ -1,6 +1,7 @@
 #include "wan/shipping/large_messages.h"
 
 #include <algorithm>
+#include "base/command_limits.h"
 
 namespace meridian::wan {
 namespace {
@@ -9,27 +10,60 @@ constexpr Duration kFragmentsLookForRoom = std::chrono::milliseconds(5);
 constexpr Duration kNextFragmentWithin = std::chrono::seconds(30);
 constexpr std::size_t kMessagesArrivingMax = 8;  // from one gateway
 constexpr std::size_t kEarlyFragmentsMax = 16;
+constexpr std::size_t kLeavingMessagesMax = 16'384;
+
+template <class... Kinds>
+bool IsBodyOf(ByteView body) {
+  return !body.empty() && ((static_cast<std::uint8_t>(body[0]) == Kinds::kNumber) || ...);
+}
 
 bool IsRepeatedState(ByteView body) {
-  const auto number = static_cast<std::uint8_t>(body[0]);
-  return number == HeldDots::kNumber || number == HoldingsAnswer::kNumber ||
-         number == LayoutAnswer::kNumber || number == RegionCutQuestion::kNumber ||
-         number == RegionLineCall::kNumber || number == AcknowledgedAnswer::kNumber ||
-         number == RegionHomeRequest::kNumber || number == RegionHomeAnswer::kNumber ||
-         number == RegionHomeLog::kNumber;
+  return IsBodyOf<HeldDots, HoldingsAnswer, LayoutAnswer, RegionCutQuestion, RegionLineCall,
+                  AcknowledgedAnswer>(body);
+}
+
+bool MayCarryValues(ByteView body) {
+  return IsBodyOf<RegionHomeRequest, RegionHomeAnswer, RegionHomeLog, RegionPublication, RowAnswer,
+                  CopiesAnswer>(body);
+}
+
+// A log repeats its entries under another header.
+bool Repeats(ByteView body, ByteView earlier) {
+  if (body[0] != earlier[0] || IsBodyOf<RegionPublication>(body)) return false;
+  if (IsBodyOf<RegionHomeLog>(body)) return earlier.ends_with(body.substr(body.size() / 2));
+  return IsRepeatedState(body) || body == earlier;
 }
 
 }  // namespace
 
-bool LargeMessages::IsLarge(const Message& message) const {
-  return message.body.size() > options_.whole_bytes_max &&
-         message.to.region != message.from.region && IsRepeatedState(message.body);
+// A publication that overtook another would look like a gap, and disconnect the subscribers.
+bool LargeMessages::HasToQueue(const Message& message) const {
+  if (message.to.region == message.from.region) return false;
+  if (message.body.size() > options_.whole_bytes_max)
+    return IsRepeatedState(message.body) || MayCarryValues(message.body);
+  const auto queue = leaving_.find(message.to);
+  const auto publishes = [](const Leaving& one) {
+    return IsBodyOf<RegionPublication>(one.message.body);
+  };
+  return queue != leaving_.end() && IsBodyOf<RegionPublication>(message.body) &&
+         std::ranges::any_of(queue->second, publishes);
 }
 
+// Logs go first, because their homes wait for them.
 void LargeMessages::Enqueue(Message message) {
   std::deque<Leaving>& queue = leaving_[message.to];
-  const auto is_alike = [&](const Leaving& one) { return one.message.body[0] == message.body[0]; };
-  if (std::ranges::none_of(queue, is_alike)) queue.push_back({std::move(message), ++last_id_});
+  const auto is_log = [](const Leaving& one) { return IsBodyOf<RegionHomeLog>(one.message.body); };
+  const auto place =
+      IsBodyOf<RegionHomeLog>(message.body) ? std::ranges::find_if_not(queue, is_log) : queue.end();
+  std::size_t bytes_ahead = 0;
+  for (auto ahead = queue.begin(); ahead != place; ++ahead) {
+    if (Repeats(message.body, ahead->message.body)) return;
+    bytes_ahead += ahead->message.body.size();
+  }
+  const bool is_full = bytes_ahead >= kLargestMessageBytes ||
+                       std::cmp_greater_equal(place - queue.begin(), kLeavingMessagesMax);
+  if (!is_full || IsRepeatedState(message.body))
+    queue.insert(place, {std::move(message), ++last_id_});
 }
 
 void LargeMessages::SendFragments(std::deque<Leaving>& queue, std::size_t room,
@@ -49,7 +83,7 @@ void LargeMessages::SendFragments(std::deque<Leaving>& queue, std::size_t room,
 
 void LargeMessages::Split(Instant now, const LinkGauge& links, std::vector<Outgoing>& messages) {
   for (Outgoing& outgoing : messages) {
-    if (IsLarge(outgoing.message)) Enqueue(std::exchange(outgoing.message, {}));
+    if (HasToQueue(outgoing.message)) Enqueue(std::exchange(outgoing.message, {}));
   }
   if (leaving_.empty()) return;
   std::erase_if(messages, [](const Outgoing& one) { return one.message.body.empty(); });

@@ -1,9 +1,10 @@
 // Sends messages in fragments if they have grown too large for a frame, and joins those of others.
 //
-// This concerns what gateways say about all partitions at once, and topologies. Rows have their own
-// pieces (piece_gatherer.h). Fragments leave as the link has room, so small messages overtake them.
-// If one is lost, so is its message. All of these messages are repeated or asked for again, so one
-// is also dropped while another of its kind is on its way to the same gateway.
+// This concerns what gateways say about all partitions at once, topologies, and messages with large
+// values. Batches of rows have their own pieces (piece_gatherer.h). Fragments leave as the link has
+// room, so small messages overtake them. If one is lost, so is its message. All but publications
+// are repeated or asked for again, so one is also dropped while its like is on its way to that
+// gateway.
 
 #pragma once
 
@@ -57,7 +58,7 @@ class LargeMessages {
     std::map<std::uint64_t, Bytes> early = {};  // These have overtaken another fragment.
   };
 
-  bool IsLarge(const Message& message) const;
+  bool HasToQueue(const Message& message) const;
   void Enqueue(Message message);
   void SendFragments(std::deque<Leaving>& queue, std::size_t room,
                      std::vector<Outgoing>& messages) const;

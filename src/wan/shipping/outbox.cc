@@ -161,8 +161,10 @@ bool Outbox::IsFull(const Line& line) const {
 
 // Whether another batch may be under way.
 bool Outbox::IsOpen(const Line& line) const {
-  const std::size_t credit = &line == &lines_[kLive] ? credit_ : credit_ - credit_ / 4;
-  return line.in_flight_bytes < options_.window_bytes && in_flight_bytes() < credit;
+  if (line.in_flight_bytes >= options_.window_bytes) return false;
+  if (&line != &lines_[kLive]) return in_flight_bytes() < credit_ - credit_ / 4;
+  // One large row can exceed all of the credit, and must not take the quarter of the live rows.
+  return in_flight_bytes() < credit_ || line.in_flight_bytes < credit_ / 4;
 }
 
 Instant Outbox::PageDueAt(const Line& line) const {

@@ -1,13 +1,14 @@
 #include "wan/shipping/piece_gatherer.h"
 
 #include <algorithm>
+#include "base/command_limits.h"
 
 namespace meridian::wan {
 namespace {
 
 // A little more than a frame of the ring: whatever row has reached a gateway there finds room here.
 // One that never did would keep its sender's window closed for ever.
-constexpr std::size_t kGatheredBytesMax = std::size_t{65} << 20;
+constexpr std::size_t kGatheredBytesMax = kLargestMessageBytes + (std::size_t{1} << 20);
 constexpr Duration kKeptFor = std::chrono::seconds(30);
 constexpr Duration kBetweenQuestions = std::chrono::seconds(1);
 

@@ -2,7 +2,7 @@
 //
 //     0 ... 64 K, 64 K ... 128 K, (lost), 192 K ... 256 K   ->   "send from 128 K on"
 //
-// Nobody makes this keep more than 65 MiB: room for a whole batch is set aside at its first piece,
+// Nobody makes this keep more than 161 MiB: room for a whole batch is set aside at its first piece,
 // and one that finds none is left out; its sender tries again. What gets no piece for half a minute
 // is forgotten.
 

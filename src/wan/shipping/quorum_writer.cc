@@ -1,6 +1,7 @@
 #include "wan/shipping/quorum_writer.h"
 
 #include <algorithm>
+#include "base/command_limits.h"
 
 namespace meridian::wan {
 namespace {
@@ -25,19 +26,31 @@ std::vector<NodeId> PrimariesOf(const topology::PreferenceList* list) {
 
 }  // namespace
 
+// Large rows have a budget of their own, so that small ones pass them.
+bool QuorumWriter::HasRoomFor(std::size_t size) const {
+  if (bytes_ < kBatchBytesMax) return true;
+  const auto is_large = [](std::size_t bytes) { return ExtraTimeFor(bytes) != Duration{}; };
+  std::size_t of_alike = 0;
+  for (const auto& [id, batch] : batches_) {
+    if (is_large(batch.size) != is_large(size)) continue;
+    for (const auto& [node, body] : batch.messages) of_alike += body.size();
+  }
+  return of_alike < kBatchBytesMax;
+}
+
 void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate> rows) {
-  if (ids_.contains(ticket) || batches_.size() >= kBatchesMax || bytes_ >= kBatchBytesMax) return;
-  const std::uint64_t id = ++last_id_;
   Pending pending;
+  for (const crdt::RowUpdate& row : rows) pending.size += row.ApproximateBytes();
+  if (ids_.contains(ticket) || batches_.size() >= kBatchesMax || !HasRoomFor(pending.size)) return;
+  const std::uint64_t id = ++last_id_;
   pending.ticket = ticket;
-  pending.next_resend = now.monotonic + kBatchResendAfter;
-  pending.deadline = now.monotonic + kGiveUpAfter;
+  pending.next_resend = now.monotonic + kBatchResendAfter + ExtraTimeFor(pending.size);
+  pending.deadline = now.monotonic + kGiveUpAfter + 2 * ExtraTimeFor(pending.size);
   // By who must hold a row: W of these, and while it moves W of those as well.
   using Holders = std::pair<std::vector<NodeId>, std::vector<NodeId>>;
   std::map<Holders, std::vector<std::uint32_t>> groups;
   for (std::uint32_t place = 0; place < rows.size(); ++place) {
     const crdt::RowUpdate& row = rows[place];
-    pending.size += row.ApproximateBytes();
     const auto key = ring_.PartitionOfToken(row.key.placement, row.key.token());
     const topology::PreferenceList* list = ring_.ListOf(key);
     if (list == nullptr || ring_.topology().FindPlacement(key.placement)->HasLog()) {
@@ -135,7 +148,7 @@ void QuorumWriter::Tick(Moment now) {
       continue;
     }
     if (now.monotonic >= pending.next_resend) {
-      pending.next_resend = now.monotonic + kBatchResendAfter;
+      pending.next_resend = now.monotonic + kBatchResendAfter + ExtraTimeFor(pending.size);
       for (const auto& [node, body] : pending.messages) turn_.Send(ring_.Process(node), body);
     }
     ++batch;

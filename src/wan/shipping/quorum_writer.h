@@ -84,6 +84,7 @@ class QuorumWriter {
     Instant deadline;
   };
   using Batches = std::map<std::uint64_t, Pending>;
+  bool HasRoomFor(std::size_t size) const;
   void Settle(Batches::iterator batch);
   static Written Result(const Pending& pending);
   Batches::iterator Forget(Batches::iterator batch);

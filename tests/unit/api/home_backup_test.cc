@@ -1,6 +1,7 @@
 #include "api/home_backup.h"
 
 #include <gmock/gmock.h>
+#include "api/request_rules.h"
 
 namespace meridian::api {
 namespace {
@@ -26,7 +27,7 @@ TEST(HomeBackupTest, ARestoreSendsALargeRowByItself) {
   const auto ask = [&](const HomeBackupStep& step) -> Result<HomeBackupResult> {
     if (step.kind == HomeBackupStep::Kind::kWrite) counts.push_back(step.rows.size());
     const Transact transact = HomeStepOf("jobs", step);
-    EXPECT_LE(transact.program.size(), ProgramBytesMaxOf(transact));
+    EXPECT_FALSE(BudgetObjection({}, WriteCommand(transact)));
     return HomeBackupResult{.is_done = true};
   };
   HomeRestore restore(ask, {{3}}, {{2}, 4});

@@ -45,7 +45,8 @@ class HomeFixture : public testing::Test {
  public:
   static constexpr PlacementId kHome{2};
 
-  HomeFixture() {
+  explicit HomeFixture(CommandLimits limits = {}) {
+    around.limits = [limits] { return limits; };
     around.databases = [] {
       return std::vector<Database>{{.space = "jobs",
                                     .placement = 2,
@@ -77,6 +78,9 @@ class HomeFixture : public testing::Test {
       space.keyspace_events = space.name == "jobs" ? "" : "KEAn";
       options.topology.namespaces.push_back(space);
     }
+    options.topology.limits = {static_cast<std::uint32_t>(limits.key_bytes),
+                               static_cast<std::uint32_t>(limits.value_bytes)};
+    options.memory_bytes = CommandLimits::BudgetFor(limits.growth);
     options.self = test::Node(1);
     options.interpreter = ProgramInterpreter(StoppedClock);
     node_ = std::make_unique<node::RingNode>(std::move(options), disk, signer_, log_);
@@ -88,6 +92,7 @@ class HomeFixture : public testing::Test {
   HomeClient& Connect() { return clients_.emplace_back(*this, around, clients_.size() + 1); }
   HomeClient& client() { return clients_.front(); }
   Bytes Say(const Bytes& lines) { return client().Say(lines); }
+  Bytes SayWords(const std::vector<Bytes>& words) { return client().Send(Texts(words)); }
   Moment now() const { return now_; }
 
   // Lets time pass, in steps of at most 100 ms.
@@ -116,6 +121,7 @@ class HomeFixture : public testing::Test {
     if (one.is_closed()) return false;
     std::vector<Conversation::Request> taken = one.conversation.TakeRequests();
     for (Conversation::Request& request : taken) {
+      request_bytes += request.exchange->command_bytes;
       node_->Serve(now_, {{++requests}, {}, request.exchange});
       asked_.emplace(requests, Asked{&one, std::move(request)});
     }
@@ -136,7 +142,9 @@ class HomeFixture : public testing::Test {
 
   MemoryDisk disk;
   Surroundings around;
-  std::size_t requests = 0;      // The conversations have sent so many to the node.
+  std::size_t requests = 0;  // The conversations have sent so many to the node.
+  std::size_t request_bytes = 0;
+  std::size_t bytes_written = 0;
   std::size_t rows_written = 0;  // This counts writes and erasures of data rows.
 
  private:
@@ -148,8 +156,11 @@ class HomeFixture : public testing::Test {
   bool Turn() {
     Output output = node_->TakeOutput();
     disk.Apply(output.writes);
-    for (const Write& write : output.writes.writes)
-      rows_written += write.column == Column::kData ? 1 : 0;
+    for (const Write& write : output.writes.writes) {
+      if (write.column != Column::kData) continue;
+      ++rows_written;
+      bytes_written += write.value ? write.value->size() : 0;
+    }
     if (output.writes.id.value != 0) node_->Durable(now_, output.writes.id);
     for (const Notice& notice : output.notices) {
       Tell(api::AnswerNotice{notice.id,

@@ -103,7 +103,8 @@ TEST_F(TransactionsTest, ScriptsAreKnownByTheirDigest) {
 TEST_F(TransactionsTest, AScriptThatIsStoppedHasWrittenNothing) {
   for (const Bytes greed : {"while true do pcall(function() while true do end end) end",
                             "local s = 'x' while true do s = s .. s end"}) {
-    EXPECT_THAT(Eval("redis.call('set', KEYS[1], 1) " + greed), HasSubstr(kScriptStopped));
+    EXPECT_THAT(Eval("redis.call('set', KEYS[1], 1) " + greed),
+                HasSubstr(ScriptBudget().WhyStopped()));
     EXPECT_EQ(Say("GET k"), kNone);
   }
 }

@@ -71,5 +71,53 @@ TEST_F(HomeWaitersTest, NoAnswerIsHeldForLongerThanItsTime) {
   EXPECT_EQ(waiters_.size(), 0U);
 }
 
+class RenewedWaitersTest : public HomeWaitersTest {
+ protected:
+  // Both have been held for their second, and await their renewals.
+  RenewedWaitersTest() {
+    for (const std::uint64_t id : {1U, 2U}) {
+      waiters_.Add(now_, id, {1}, {{"q"}, "", 0, UINT64_MAX, {}, {{{}, id}}},
+                   api::HomeAnswerOf("result", {}));
+    }
+    Pass(1000);
+    EXPECT_THAT(Ended(false), ElementsAre(1, 2));
+  }
+  void Pass(int ms) { waiters_.Tick(now_ += milliseconds(ms)); }
+  bool Renews(std::uint64_t probe) {
+    return !waiters_.OnDecided(now_, 10 + probe, {}, {.renewed = {{{}, probe}}});
+  }
+};
+
+TEST_F(RenewedWaitersTest, OneThatMayBeGoneTakesNoWakeUpAndHasToProbe) {
+  EXPECT_TRUE(Renews(2));
+  EXPECT_FALSE(Renews(2)) << "This is a repeat.";
+  EXPECT_EQ(waiters_.size(), 1U);
+  waiters_.OnReady(now_, {{1}, "q", 1, 1});
+  EXPECT_THAT(Ended(), ElementsAre(12));
+  EXPECT_FALSE(Renews(1));
+}
+
+TEST_F(RenewedWaitersTest, ASignalThatWentToAnotherMakesTheRestProbe) {
+  EXPECT_TRUE(Renews(1) && Renews(2));
+  waiters_.OnReady(now_, {{1}, "q", 1, 0});
+  EXPECT_THAT(Ended(), ElementsAre(11));
+  Pass(1000);
+  EXPECT_FALSE(Renews(2));
+}
+
+TEST_F(RenewedWaitersTest, NoneIsRenewedAfterUnseenChanges) {
+  waiters_.Distrust(now_);
+  EXPECT_FALSE(Renews(1));
+}
+
+TEST_F(RenewedWaitersTest, AProbeLastsForAboutAMinuteAndNothingIsLeft) {
+  int renewals = 0;
+  for (; renewals < 1000 && Renews(1); ++renewals) Pass(1000);
+  EXPECT_EQ(renewals, 60);
+  EXPECT_FALSE(Renews(2));
+  Pass(2000);
+  EXPECT_EQ(waiters_.NextDeadline(), kNever);
+}
+
 }  // namespace
 }  // namespace meridian::node

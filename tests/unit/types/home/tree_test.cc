@@ -30,6 +30,7 @@ struct CountedPages final : PageStore {
     abandoned.emplace_back(page, height);
   }
   void ReportDamage() override { has_missed = true; }
+  bool PagesLargeEntries() const override { return true; }
   bool Afford(std::size_t) override { return true; }
 
   std::map<std::uint64_t, Bytes> pages;
@@ -77,7 +78,7 @@ TEST_F(TreeTest, ByRankItIsAVectorOfValuesOfAnySize) {
   std::deque<Bytes> model;
   for (int step = 0; step < 6000; ++step) {
     const Bytes value =
-        std::to_string(step) + Bytes(random_.OneIn(2) ? random_.Below(6000) : 0, 'x');
+        std::to_string(step) + Bytes(random_.OneIn(2) ? random_.Below(12'000) : 0, 'x');
     const std::uint64_t rank =
         random_.OneIn(3) ? random_.Below(2) * model.size() : random_.Below(model.size() + 1);
     const auto at = model.begin() + static_cast<std::ptrdiff_t>(rank);
@@ -114,8 +115,9 @@ TEST_F(TreeTest, ByNameItIsAMapEvenIfNamesShareLongPrefixes) {
     if (random_.OneIn(3)) {
       ASSERT_EQ(tree_.Remove(name), model.erase(name) == 1);
     } else {
-      ASSERT_EQ(tree_.Put(name, std::to_string(step)), model.contains(name));
-      model[name] = std::to_string(step);
+      const Bytes value = std::to_string(step).append(step % 5 == 0 ? 9000 : 0, 'x');
+      ASSERT_EQ(tree_.Put(name, value), model.contains(name));
+      model[name] = value;
     }
     if (random_.OneIn(5)) Reopen();
   }

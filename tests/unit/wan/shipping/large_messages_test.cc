@@ -74,5 +74,18 @@ TEST_F(LargeMessagesTest, WhatExceedsTheLimitOrHasStalledIsNotKept) {
   EXPECT_TRUE(Deliver({all.back()}).empty());
 }
 
+TEST_F(LargeMessagesTest, ALogGoesFirstAnswersAreSentOnceAndPublicationsKeepTheirOrder) {
+  const auto body = [](std::uint8_t kind, std::size_t size, char filler) {
+    return static_cast<char>(kind) + Bytes(size, filler);
+  };
+  const Bytes one = body(RegionHomeAnswer::kNumber, 500, 'a');
+  const Bytes other = body(RegionHomeAnswer::kNumber, 500, 'b');
+  const Bytes large = body(RegionPublication::kNumber, 500, 'c');
+  const Bytes small = body(RegionPublication::kNumber, 5, 'd');
+  const Bytes log = body(RegionHomeLog::kNumber, 500, 'e');
+  EXPECT_EQ(Deliver(FragmentsOf({one, other, one, large, small, log, log})),
+            (std::vector{log, one, other, large, small}));
+}
+
 }  // namespace
 }  // namespace meridian::wan
