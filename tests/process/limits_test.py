@@ -39,7 +39,7 @@ class QuickTest(LimitsCase):
         self.assertEqual(fetch_metrics(7101)["meridian_redis_over_limit_total"], 1)
         self.assertIn("SET: ERR the value has 16777216 bytes", self.box.logs(50))
 
-        raised = self.box.topology.read_text().replace("epoch: 1", f"epoch: 2\n{LIMITS}")
+        raised = self.box.topology.read_text().replace("epoch: 1", LIMITS)
         (self.folder / "raised.yaml").write_text(raised)
         self.assertIn("--memory 640M", self.box.run("topology", "plan", "raised.yaml"))
         self.box.run("topology", "apply", "raised.yaml")

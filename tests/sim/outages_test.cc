@@ -17,6 +17,11 @@ TEST(OutageSwarmTest, AReadThatIsUnderWayWhenItsDiskRunsOutIsAnswered) {
   EXPECT_THAT(RunSeed(2063, {.outages = true}).violations, testing::IsEmpty());
 }
 
+TEST(OutageSwarmTest, DecidedRowsAreWrittenOnceAMajorityOfDisksAnswersAgain) {
+  for (const std::uint64_t seed : {10'611U, 11'149U})
+    EXPECT_THAT(RunSeed(seed, {.outages = true}).violations, testing::IsEmpty()) << seed;
+}
+
 TEST(OutageSwarmTest, ASeedLeavesOneTrace) {
   EXPECT_EQ(RunSeed(1, {.outages = true}).trace_hash, RunSeed(1, {.outages = true}).trace_hash);
 }

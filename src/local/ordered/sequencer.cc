@@ -443,8 +443,8 @@ void Sequencer::Write(Moment now) {
   Turn& turn = context_.turn;
   if (!leads_) turn.prefetches().AllowBlocking();  // Another sequencer has run this batch.
   write_id_ = context_.replica.minter().NewMessageId();
-  Replicate message{write_id_, std::exchange(rows_, {}),
-                    RequestDeadline::Until(now.monotonic, patient_until_)};
+  // It has no deadline, because new orders keep the round going, and each repeat would be too late.
+  Replicate message{write_id_, std::exchange(rows_, {}), {}};
   round_.Begin(now.monotonic, writers(), PackFor(writers(), self(), message),
                VoterRound::Audience::kAll, context_.orders.size());
   const bool syncs = Syncs(message.rows);
