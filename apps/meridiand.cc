@@ -28,6 +28,7 @@
 #include "local/messages/liveness_messages.h"
 #include "local/transfer/disk_owner.h"
 #include "node/ring_node.h"
+#include "node/standbys/home_logs.h"
 #include "redis/program.h"
 #include "usage_error.h"
 #include "wiring/process.h"
@@ -233,11 +234,15 @@ io::MemoryGovernor GovernorOf(const io::RocksdbStorage& disk, std::uint64_t budg
            [&disk](std::uint64_t bytes) { disk.ResizeCache(bytes); }}};
 }
 
-// Each new view may change who must hear from this node during a long turn.
-void RenewSignsOfLife(io::Driver& driver, const node::RingNode& machine) {
+// A new view, or a home that has moved, may change who must hear from this node during a long turn.
+void RenewSignsOfLife(io::Driver& driver, node::RingNode& machine) {
   driver.AfterTurn([&driver, &machine, view = std::optional<std::uint64_t>()]() mutable {
     const topology::Ring& ring = machine.ring();
-    if (std::exchange(view, ring.view()) != ring.view()) driver.SetSignsOfLife(SignsOfLifeIn(ring));
+    node::HomeLogs& logs = machine.home_logs();
+    if (std::exchange(view, ring.view()) == ring.view() && !logs.TakeChangeOfNotices()) return;
+    std::vector<Message> signs = SignsOfLifeIn(ring);
+    signs.insert(signs.end(), logs.busy_notices().begin(), logs.busy_notices().end());
+    driver.SetSignsOfLife(std::move(signs));
   });
 }
 

@@ -13,6 +13,8 @@ constexpr Duration kBetweenPolls = milliseconds(200);
 constexpr Duration kBetweenProbes = milliseconds(200);
 // A candidate is given this long to win, by itself and by those who have voted for it.
 constexpr Duration kElectionTakes = milliseconds(1500);
+// A home that is only busy is waited for so long after its last append.
+constexpr Duration kBusyHomeAwaitedFor = std::chrono::seconds(20);
 constexpr Duration kOrdersHoldFor = std::chrono::seconds(10);
 constexpr std::uint64_t kEntriesWorthATrim = 256;
 constexpr std::size_t kAppendBytesMax = std::size_t{256} << 10;
@@ -56,6 +58,11 @@ void Member::Receive(Instant now, Message message) {
   if (at == memory_.peers.end()) return;
   Peer& peer = at->second;
   const State& own = memory_.state;
+  if (message.kind == Message::Kind::kBusy) {
+    if (from.promised == own.promised && now - memory_.appended_at < kBusyHomeAwaitedFor)
+      memory_.heard_home_at = now;
+    return;
+  }
   const bool is_new = from.copy != peer.standing.copy;
   if (is_new || from.serial >= peer.standing.serial || now - peer.heard_at >= kHeardFor) {
     peer.standing = from;
@@ -77,7 +84,7 @@ void Member::Receive(Instant now, Message message) {
   has_work_ = has_work_ || is_new || message.kind != Message::Kind::kReport ||
               (own.condition == Condition::kBlank && own.id.region == memory_.settings.first_home);
   if (message.kind == Message::Kind::kAppend && from.promised >= own.promised) {
-    memory_.heard_home_at = now;
+    memory_.heard_home_at = memory_.appended_at = now;
   }
   if (message.kind == Message::Kind::kMismatch) memory_.mismatched = from.promised;
   CountVoice(message);
@@ -383,6 +390,15 @@ Append& Member::AppendTo(RegionId region) {
     outbox_.back().message.append = {own.history, own.floor, memory_.CommittedOf(own)};
   }
   return outbox_[open->second.first].message.append;
+}
+
+std::vector<Addressed> Member::BusyNotices() const {
+  std::vector<Addressed> notices;
+  if (!memory_.settings.echoes_beats || !memory_.Leads(memory_.state)) return notices;
+  notices.reserve(memory_.peers.size());
+  for (const auto& [region, peer] : memory_.peers)
+    notices.push_back({region, MessageTo(region, Message::Kind::kBusy), true});
+  return notices;
 }
 
 std::vector<Addressed> Member::TakeMessages() {

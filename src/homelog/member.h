@@ -66,6 +66,8 @@ class Member {
   Fate FateOf(const Position& awaited) const;
 
   std::vector<Addressed> TakeMessages();
+  // Returns what keeps the standbys from an election while a long request holds up the steps.
+  std::vector<Addressed> BusyNotices() const;
   // Whether this region leaves, and nothing depends on its copy any more.
   bool HasHandedOver() const;
   const Memory& memory() const { return memory_; }

@@ -88,7 +88,8 @@ struct Memory {
   bool has_rows = false;
   Instant reign_began = kLongAgo;
   Instant heard_home_at = kLongAgo;
-  Position followed{};  // This is that of the last step which has followed an append.
+  Instant appended_at = kLongAgo;  // The last append of a home has come then.
+  Position followed{};             // This is that of the last step which has followed an append.
   Instant beat_at = kLongAgo;
   std::map<RegionId, Peer> peers{};
   Campaign campaign{};

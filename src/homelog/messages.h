@@ -92,7 +92,17 @@ struct Notes {
 };
 
 struct Message {
-  enum class Kind : std::uint8_t { kReport, kAppend, kPoll, kWilling, kAsk, kVote, kMismatch };
+  // kBusy, from format 5 on, only says that the home is at work on a long request.
+  enum class Kind : std::uint8_t {
+    kReport,
+    kAppend,
+    kPoll,
+    kWilling,
+    kAsk,
+    kVote,
+    kMismatch,
+    kBusy
+  };
 
   Kind kind = Kind::kReport;
   Standing from{};
@@ -105,7 +115,7 @@ struct Message {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, from, echoed_copy, echoed_index);
-    codec::Require(kind <= Kind::kMismatch, "unknown message of a home's log");
+    codec::Require(kind <= Kind::kBusy, "unknown message of a home's log");
     if (kind == Kind::kAppend) archive(append);
     codec::Trailing(archive, notes);
   }

@@ -74,6 +74,7 @@ class RingNode final : public Machine {
   void Tick(Moment now) override;
   void Leave(Moment now) override;
   bool IsIdle() const override { return clients_.IsIdle(); }
+  HomeLogs& home_logs() { return clients_.homes().logs(); }
   Instant NextDeadline() const override;
   Output TakeOutput() override;
 

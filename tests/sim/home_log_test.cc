@@ -47,6 +47,12 @@ TEST(HomeLogTest, EchoesKeepTheLeaseOnlyBehindALargeEntryAndOnlyForAWhile) {
             12U);
 }
 
+TEST(HomeLogTest, ABusyHomeIsWaitedForButNotWithoutEnd) {
+  EXPECT_EQ(SeedsThatBreak("region ABC, lose append BC, wait, wait, leads A"), 12U);
+  EXPECT_EQ(SeedsThatBreak("region ABC, lose append BC, busy AA, leads A"), 0U);
+  EXPECT_EQ(SeedsThatBreak("region ABC, lose append BC, busy AAAAA, leads A"), 12U);
+}
+
 TEST(HomeLogTest, AnEchoOfWhatWasNotHeardIsFound) {
   const std::string steps =
       "enlarge, AAA PUSH, lose append BC, wait, cut A, heal, cut A, promote B, B PUSH, B PUSH, A "

@@ -130,6 +130,7 @@ struct PendingOrder {
   std::vector<BatchOutcome> proposed{};
   bool has_waited = false;
   ReadGate gate{};
+  Instant awaited_until{};  // A large batch may end after the deadline, but is not run after it.
 };
 
 }  // namespace meridian::local

@@ -179,7 +179,10 @@ void Ordering::FollowView(Moment now) {
 void Ordering::Tick(Moment now) {
   learner_.Tick(now);
   for (const std::uint64_t id : deadlines_.DueBy(now.monotonic)) {
-    context_.Fail(id, BatchStatus::kTimedOut);
+    const auto at = context_.orders.find(id);
+    const bool is_awaited = at != context_.orders.end() && now.monotonic < at->second.awaited_until;
+    is_awaited ? deadlines_.Arm(at->second.awaited_until, id)
+               : context_.Fail(id, BatchStatus::kTimedOut);
   }
   for (const auto& [partition, sequencer] : active_) sequencer->Tick(now);
   if (HasVotesToWatch() && now.monotonic >= next_look_) LookAtVotes(now);

@@ -62,6 +62,11 @@ class Ordering final : public Part {
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;
+  // Whether the partition's replicas may still be occupied with a large batch of this node.
+  bool IsSlowed(Instant now, crdt::PartitionKey partition) const {
+    const Sequencer* const own = sequencers_.Find(partition);
+    return own != nullptr && now < own->slow_until();
+  }
   std::uint64_t takeovers() const { return context_.takeovers; }
 
  private:

@@ -5,6 +5,7 @@
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "crdt/types/header.h"
+#include "local/ordered/proposals.h"
 
 namespace meridian::local {
 namespace {
@@ -186,7 +187,8 @@ void PartitionVoter::Index(Moment now, crdt::PartitionKey partition, Record& rec
   const PartitionVote& vote = record.vote;
   record.dots = DotsOfVote(vote);
   record.marks = MarksOfVote(vote);
-  record.cast_at = now.monotonic;
+  // A large vote counts as a later one, so that it is not taken for an orphan while it is decided.
+  record.cast_at = now.monotonic + ExtraTimeForBatch(vote.rows);
   if (!vote.chain.name) return replica_.open_votes().Close(partition);
   replica_.open_votes().Open(now.monotonic, partition, *vote.chain.name, record.dots, vote.rows);
   PartitionLog& log = replica_.log();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/command_limits.h"
 #include "crdt/sole_value.h"
 #include "crdt/types/types.h"
 #include "local/hints/stand_ins.h"
@@ -14,6 +15,8 @@ constexpr Duration kPauseLeast = std::chrono::milliseconds(5);
 // It doubles with each round, up to four times.
 constexpr Duration kPauseSpread = std::chrono::milliseconds(20);
 constexpr Duration kOrphansApart = std::chrono::milliseconds(400);
+constexpr std::size_t kRowsOfAUsualBatchMax = 25'000;
+constexpr Duration kTimeOfARowInALargeBatch = std::chrono::microseconds(200);
 
 }  // namespace
 
@@ -74,6 +77,14 @@ Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
       (ballot.round * 2654435761U + std::uint32_t{ballot.proposer.node().value * 40503U}) >> 4;
   return kPauseLeast +
          Duration(static_cast<Duration::rep>(mixed % static_cast<std::uint64_t>(spread.count())));
+}
+
+Duration ExtraTimeForBatch(const std::vector<crdt::RowUpdate>& rows) {
+  std::size_t bytes = 0;
+  for (const crdt::RowUpdate& update : rows) bytes += update.ApproximateBytes();
+  const std::size_t counted = rows.size() > kRowsOfAUsualBatchMax ? rows.size() : 0;
+  return std::max(ExtraTimeFor(bytes),
+                  kTimeOfARowInALargeBatch * static_cast<Duration::rep>(counted));
 }
 
 Duration OrphanPatience(const topology::Ring& ring, Duration least) {

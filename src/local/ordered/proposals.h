@@ -36,4 +36,7 @@ Duration PauseOf(const OrderBallot& ballot, unsigned rounds);
 // How long this node leaves an open vote to its proposer. Voters differ, so that one acts first.
 Duration OrphanPatience(const topology::Ring& ring, Duration least);
 
+// Returns how much longer than usual the replicas may take to vote on these rows and to apply them.
+Duration ExtraTimeForBatch(const std::vector<crdt::RowUpdate>& rows);
+
 }  // namespace meridian::local

@@ -256,8 +256,20 @@ void Sequencer::CountVote(Moment now, NodeId from) {
   Vote(now, TakeRowsToRecover(), highest_.chain.name);
 }
 
+// Giving a large batch up would only make a takeover send and write it again.
+void Sequencer::AllowTimeForRows(Moment now) {
+  const Duration extra = ExtraTimeForBatch(rows_);
+  if (extra == Duration{}) return;
+  slow_until_ = now.monotonic + extra;
+  patient_until_ = std::max(patient_until_, slow_until_);
+  for (const Ran& ran : batch_) {
+    context_.orders.at(ran.id).awaited_until = slow_until_;
+  }
+}
+
 void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name) {
   rows_ = std::move(rows);
+  AllowTimeForRows(now);
   name_ = name;
   ++number_;
   if (phase_ == Phase::kSpeculating) return Offer(now, CallForVote(now));
@@ -364,6 +376,7 @@ void Sequencer::EndRun(Moment now, std::vector<crdt::RowUpdate> rows) {
   }
   if (quorums_.is_alone && new_receipts_.empty()) {
     rows_ = std::move(rows);
+    AllowTimeForRows(now);
     return Write(now);
   }
   Vote(now, std::move(rows), waits_for_copies ? std::nullopt : name);

@@ -109,6 +109,8 @@ class Sequencer {
   // Whether a replica's report can stand for a barrier.
   bool TakesReports() { return FollowRing().is_of_three; }
   const Majorities& writers() { return FollowRing().writers; }
+  // Until then, the replicas may be occupied with a large batch.
+  Instant slow_until() const { return slow_until_; }
   bool IsIdle() const {
     return !HasWork() && phase_ == Phase::kIdle && postponed_.empty() && parked_.empty();
   }
@@ -204,6 +206,7 @@ class Sequencer {
   std::optional<BatchOutcome> RunOnce(Moment now, BatchRun& run, PendingOrder& pending);
   void EndRun(Moment now, std::vector<crdt::RowUpdate> rows);
   // These two apply the rows. The first answers at once, and the second once a majority has them.
+  void AllowTimeForRows(Moment now);
   void Announce();
   void Write(Moment now);
   // Returns false if a row could not be applied.
@@ -224,6 +227,7 @@ class Sequencer {
   std::size_t closed_ = 0;  // So many of the waiting orders came before the barrier.
   std::vector<Ran> batch_;
   std::vector<std::uint64_t> postponed_;  // These wait until a large key has been counted.
+  Instant slow_until_{};
   Instant resume_at_ = kNever;
   ParkedWork<std::uint64_t> parked_;  // These wait for the disk. The lanes are tokens.
   bool recovers_ = false;

@@ -258,7 +258,10 @@ void HomeLogs::OnDecided(Moment now, PlacementId placement, Decided request) {
   const bool is_active = at != homes_.end() && at->second.is_active;
   if (is_active) at->second.member->OnLogged(now.monotonic, logged);
   if (!logged.awaits) return due_.push_back(std::move(request));
-  Held held{std::move(request), now.monotonic + kHeldForCommit};
+  const bool is_large =
+      is_active && logged.entry && at->second.member->memory().large_entry_at == now.monotonic;
+  Held held{std::move(request),
+            now.monotonic + (is_large ? homelog::kLeaseByEchoes : kHeldForCommit)};
   is_active ? at->second.held.push_back(std::move(held)) : FailHeld(held);
 }
 
@@ -344,6 +347,24 @@ void HomeLogs::Send(Moment now, const Home& home, const homelog::Addressed& addr
   }
 }
 
+// The node's driver sends them during a long turn, and this while the other replicas have theirs.
+void HomeLogs::PrepareBusyNotices(Instant now, const Home& home) {
+  const bool is_held_up =
+      now > home.member->memory().beat_at && host_.ordering.IsSlowed(now, home.partition);
+  for (const homelog::Addressed& notice : home.member->BusyNotices()) {
+    const Bytes packed =
+        Pack(local::HomeLogMessage{ring_.self(),
+                                   notice.to,
+                                   {},
+                                   home.partition.placement,
+                                   EncodeVersioned(kLogMessageVersion, notice.message)});
+    for (const ProcessId gateway : host_.gateways(now)) {
+      busy_notices_.push_back({ring_.self(), gateway, packed, ring_.view()});
+      if (is_held_up) host_.turn.Send(gateway, packed);
+    }
+  }
+}
+
 std::vector<HomeLogs::Decided> HomeLogs::EndTurn(Moment now) {
   for (auto& [id, home] : homes_) {
     for (const homelog::Addressed& one : home.member->TakeMessages()) Send(now, home, one);
@@ -351,8 +372,11 @@ std::vector<HomeLogs::Decided> HomeLogs::EndTurn(Moment now) {
       Held& first = home.held.front();
       const homelog::Fate fate = home.member->FateOf(*first.request.effects->logged->awaits);
       if (fate == homelog::Fate::kOpen && now.monotonic < first.until) break;
-      fate == homelog::Fate::kCommitted ? due_.push_back(std::move(first.request))
-                                        : FailHeld(first);
+      // HomeWaiters relies on probes being recent, and this one may have waited behind a large
+      // entry.
+      const bool is_stale = first.request.effects->wait && now.monotonic >= first.until;
+      fate == homelog::Fate::kCommitted && !is_stale ? due_.push_back(std::move(first.request))
+                                                     : FailHeld(first);
     }
   }
   return std::exchange(due_, {});
@@ -362,10 +386,13 @@ void HomeLogs::Tick(Moment now) {
   suspicion_.Tick(now, host_.is_in_doubt());
   WatchHomesWithoutLogs();
   if (now.monotonic < look_at_) return;
+  busy_notices_.clear();
+  has_new_notices_ = true;
   FollowTopology();
   for (auto& [id, home] : homes_) {
     Look(now, home);
     WatchCondition(now.monotonic, home);
+    if (home.is_active) PrepareBusyNotices(now.monotonic, home);
   }
   look_at_ = homes_.empty() ? kNever : now.monotonic + kBetweenLogLooks;
 }

@@ -100,6 +100,9 @@ class HomeLogs {
   void Tick(Moment now);
   Instant NextDeadline() const;
   void Describe(Moment now, api::Report& report) const;
+  // These are to be sent during a long turn. The second function says whether they have changed.
+  const std::vector<Message>& busy_notices() const { return busy_notices_; }
+  bool TakeChangeOfNotices() { return std::exchange(has_new_notices_, false); }
 
  private:
   struct Held {
@@ -136,6 +139,7 @@ class HomeLogs {
   void Deactivate(Home& home);
   void FailOrders(Home& home, const std::vector<homelog::Order>& orders);
   void FailHeld(const Held& held);
+  void PrepareBusyNotices(Instant now, const Home& home);
   void Send(Moment now, const Home& home, const homelog::Addressed& addressed);
   const std::string& NameOf(const Home& home) const;
 
@@ -147,6 +151,8 @@ class HomeLogs {
   std::vector<std::string> failovers_;
   std::vector<Decided> due_;
   Instant now_{};
+  std::vector<Message> busy_notices_;
+  bool has_new_notices_ = false;
   Instant look_at_{};
   std::uint64_t last_number_ = 0;
 };

@@ -40,6 +40,7 @@ std::string DrawLogSchedule(Random random, bool has_large_entries) {
   Words verbs = {"crash", "switch",  "destroy", "save", "restore",
                  "trim",  "promote", "move",    "skew", "drop"};
   if (random.OneIn(3)) verbs.emplace_back("wait, force");
+  if (has_large_entries) verbs.emplace_back("busy");
   random.Shuffle(verbs);
   verbs.resize(5);
   std::string schedule = (random.OneIn(3) ? "node " : "region ") + names;
@@ -136,6 +137,11 @@ class LogPlay {
     if (verb == "force") world_.Order(region, {.kind = OrderKind::kForce});
     if (verb == "move" && world_.Home())
       world_.Order(*world_.Home(), {.kind = OrderKind::kMove, .region = region});
+    if (verb == "leads" && world_.Home() != region) world_.checker().Complain("the home has moved");
+    for (int i = 0; verb == "busy" && i < 32; ++i) {
+      world_.SayBusy(region);
+      world_.RunFor(milliseconds(250));
+    }
     if (verb == "drop") Drop(region);
     if (verb == "trim") {
       world_.SetLogBudget(region, 1);

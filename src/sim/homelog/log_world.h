@@ -39,6 +39,11 @@ class LogWorld {
   void EnlargeEntries();
   // Appends reach the region without their entries, as beats do that overtake a large one.
   void Clog(RegionId id) { clogged_.insert(id); }
+  // Its sequencer tells the others that it is busy, if it takes itself for the home.
+  void SayBusy(RegionId id) {
+    for (const homelog::Addressed& notice : at(id).nodes[0]->member.BusyNotices())
+      Carry(id, notice);
+  }
   // This plants a bug: standbys echo beats that they have not heard.
   void ForgeEchoes() { forges_echoes_ = true; }
   void Heal();
