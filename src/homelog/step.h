@@ -55,8 +55,7 @@ struct StepResult {
   bool has_more = false;            // Its budget was spent, and the next step is due at once.
   std::vector<std::size_t> kept{};  // The messages at these places are for a later step.
   std::vector<std::pair<RegionId, Message::Kind>> replies{};
-  Position
-      followed{};  // The newest append that it has followed said that the home's log ends here.
+  Position followed{};  // The home's log ends here, by the newest append that it has followed.
   bool polls = false;
   bool asks = false;
   bool has_voted = false;

@@ -68,6 +68,9 @@ enum Flag : Flags {
 
   kCoversOwnSlots = 1U << 28,  // In a sharded cluster it leaves out the keys of other masters.
   kAtSentinel = 1U << 29,      // The sentinel port serves it too.
+  // Its key is followed by items that it treats each by itself. Its arity is that with one item.
+  kHasItems = 1U << 30,
+  kOptionsBeforeNumber = 1U << 31,  // Its items begin with a number, and options may precede them.
 };
 
 // What a command does to its connection's transaction.

@@ -62,8 +62,8 @@ bool ReadQuoted(ByteView line, std::size_t& at, Bytes& word) {
 
 }  // namespace
 
-// A command that is too large for one step may still run in parts, so it gets room for a value
-// more.
+// A command that is too large for one step may still run in parts, so it gets room for one more
+// value.
 RespLimits RespLimits::Of(const CommandLimits& limits) {
   static constexpr std::size_t kBytesOfNames = std::size_t{64} << 10;
   const std::size_t word =

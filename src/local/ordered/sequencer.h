@@ -205,8 +205,8 @@ class Sequencer {
   // Returns nothing if the order has to wait.
   std::optional<BatchOutcome> RunOnce(Moment now, BatchRun& run, PendingOrder& pending);
   void EndRun(Moment now, std::vector<crdt::RowUpdate> rows);
-  // These two apply the rows. The first answers at once, and the second once a majority has them.
   void AllowTimeForRows(Moment now);
+  // These two apply the rows. The first answers at once, and the second once a majority has them.
   void Announce();
   void Write(Moment now);
   // Returns false if a row could not be applied.

@@ -372,8 +372,7 @@ std::vector<HomeLogs::Decided> HomeLogs::EndTurn(Moment now) {
       Held& first = home.held.front();
       const homelog::Fate fate = home.member->FateOf(*first.request.effects->logged->awaits);
       if (fate == homelog::Fate::kOpen && now.monotonic < first.until) break;
-      // HomeWaiters relies on probes being recent, and this one may have waited behind a large
-      // entry.
+      // HomeWaiters relies on recent probes, and this one may have waited behind a large entry.
       const bool is_stale = first.request.effects->wait && now.monotonic >= first.until;
       fate == homelog::Fate::kCommitted && !is_stale ? due_.push_back(std::move(first.request))
                                                      : FailHeld(first);

@@ -122,7 +122,8 @@ constexpr ByteView kGeoStore = "as GEOSEARCH, and with STORE as GEOSEARCHSTORE";
 
 constexpr RedisCommand kGeoCommands[] = {
     {"geoadd", -5, Use::kWrites, 1, 1, 1, AddPositions, "geo",
-     "Adds members, or sets their positions.", "across regions a member's last position wins"},
+     "Adds members, or sets their positions.", "across regions a member's last position wins",
+     kHasItems | kOptionsBeforeNumber},
     {"geodist", -4, Use::kReads, 1, 1, 1, ShowDistance, "geo",
      "Returns the distance between two members.", "", kMayFallBack},
     {"geohash", -2, Use::kReads, 1, 1, 1, ShowPositions<true>, "geo",

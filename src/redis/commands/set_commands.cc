@@ -35,7 +35,7 @@ void AllMembers(Words words, Slot& slot, Reply& reply) {
 
 constexpr RedisCommand kSetCommands[] = {
     {"sadd", -3, Use::kWrites, 1, 1, 1, AddMembers, "set", "Adds one or more members to a set.",
-     "an add wins over a concurrent remove in another region"},
+     "an add wins over a concurrent remove in another region", kHasItems},
     {"scard", 2, Use::kReads, 1, 1, 1, CountEntries<Shape::kSet>, "set",
      "Returns the number of members.", "", kMayFallBack},
     {"sismember", 3, Use::kReads, 1, 1, 1, HasEntry<Shape::kSet>, "set",
@@ -43,9 +43,10 @@ constexpr RedisCommand kSetCommands[] = {
     {"smembers", 2, Use::kReads, 1, 1, 1, AllMembers, "set", "Returns all members of a set.",
      "up to 64 MiB; sorted bytewise", kMayFallBack},
     {"smismember", -3, Use::kReads, 1, 1, 1, HasMembers, "set",
-     "Determines whether members belong to a set.", "", kMayFallBack},
+     "Determines whether members belong to a set.", "", kMayFallBack | kHasItems},
     {"srem", -3, Use::kWrites, 1, 1, 1, RemoveEntries<Shape::kSet>, "set",
-     "Removes one or more members from a set.", "a concurrent write in another region survives"},
+     "Removes one or more members from a set.", "a concurrent write in another region survives",
+     kHasItems},
     {"sscan", -3, Use::kReads, 1, 1, 1, kEntryScan<Shape::kSet>, "set",
      "Iterates over members of a set.", kCursorOfANode, kUnsequenced},
 };

@@ -241,7 +241,8 @@ constexpr ByteView kRemoveLoses = "a concurrent write in another region survives
 // the whole set, and that for all readers at once while a new sequencer builds its index.
 constexpr RedisCommand kSortedSetCommands[] = {
     OnSortedSet("zadd", -4, Use::kWrites, AddScored<false>, "Adds members, or sets their scores.",
-                "across regions the last writer wins, even with NX, GT or LT"),
+                "across regions the last writer wins, even with NX, GT or LT",
+                kHasItems | kOptionsBeforeNumber),
     OnSortedSet("zcard", 2, Use::kReads, CountEntries<Shape::kSortedSet>,
                 "Returns the number of members."),
     OnSortedSet("zcount", 4, Use::kReads, CountRange<kByScore>,
@@ -251,7 +252,7 @@ constexpr RedisCommand kSortedSetCommands[] = {
     OnSortedSet("zlexcount", 4, Use::kReads, CountRange<kByName>,
                 "Counts the members in a range of names."),
     OnSortedSet("zmscore", -3, Use::kReads, ShowScores<true>, "Returns the scores of members.", "",
-                kMayFallBack),
+                kMayFallBack | kHasItems),
     OnSortedSet("zrandmember", -2, Use::kReads, DrawScored, "Returns random members.",
                 "up to 1,000,000 repeats"),
     OnSortedSet("zrange", -4, Use::kReads, ShowOrStoreRange<kByOptions>, "Returns a range.",
@@ -265,7 +266,7 @@ constexpr RedisCommand kSortedSetCommands[] = {
     OnSortedSet("zrank", -3, Use::kReads, ShowRank<FromEnd::kLowest>,
                 "Returns the rank of a member."),
     OnSortedSet("zrem", -3, Use::kWrites, RemoveEntries<Shape::kSortedSet>, "Removes members.",
-                kRemoveLoses),
+                kRemoveLoses, kHasItems),
     OnSortedSet("zremrangebylex", 4, Use::kWrites, RemoveRange<kByName>,
                 "Removes a range of names.", kRemoveLoses),
     OnSortedSet("zremrangebyrank", 4, Use::kWrites, RemoveRange<kByRank>,

@@ -1,7 +1,6 @@
 #include "redis/jobs/in_slices.h"
 
 #include <algorithm>
-#include <array>
 #include <memory>
 #include <utility>
 
@@ -15,25 +14,6 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kItemsOfASlice = 2000;
-
-// A command on one key whose other words are items, such as a field with its value.
-struct ItemizedCommand {
-  ByteView name;
-  std::size_t words_per_item = 1;
-  bool has_options = false;  // These stand before the first number.
-};
-
-constexpr auto kItemizedCommands = std::to_array<ItemizedCommand>({{"sadd"},
-                                                                   {"srem"},
-                                                                   {"smismember"},
-                                                                   {"hset", 2},
-                                                                   {"hmset", 2},
-                                                                   {"hdel"},
-                                                                   {"hmget"},
-                                                                   {"zadd", 2, true},
-                                                                   {"zrem"},
-                                                                   {"zmscore"},
-                                                                   {"geoadd", 3, true}});
 
 class SlicedCommand : public std::enable_shared_from_this<SlicedCommand> {
  public:
@@ -96,12 +76,11 @@ bool RunInSlices(Call& call) {
   std::size_t first = 1;
   auto words_per_item = static_cast<std::size_t>(command.key_step);
   if (!command.Has(kSplitsBySlot)) {
-    const auto* const itemized =
-        std::ranges::find(kItemizedCommands, command.name, &ItemizedCommand::name);
-    if (itemized == kItemizedCommands.end()) return false;
-    words_per_item = itemized->words_per_item;
+    if (!command.Has(kHasItems)) return false;
+    words_per_item = static_cast<std::size_t>(-command.arity - 2);
     first = 2;
-    while (itemized->has_options && first < call.words.size() && !DoubleIn(call.words[first]))
+    while (command.Has(kOptionsBeforeNumber) && first < call.words.size() &&
+           !DoubleIn(call.words[first]))
       ++first;
   }
   if ((call.words.size() - first) % words_per_item != 0) return false;

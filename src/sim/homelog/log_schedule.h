@@ -9,8 +9,9 @@
 //     cut A, heal                       nothing reaches it or leaves it
 //     lose append AB, slow vote C       messages of a kind to those regions
 //     enlarge, clog B                   all requests count as large; only beats reach that region
-//     busy A, leads A                   it says for eight seconds that it is busy; it must be the
-//     home forge                             a planted bug: standbys echo what they have not heard
+//     busy A                            it says for eight seconds that it is busy
+//     leads A                           it must be the home
+//     forge                             a planted bug: standbys echo what they have not heard
 //     switch A, crash A                 its other node takes over, with or without a restart
 //     destroy A, save A, restore A      its disks are wiped, copied, or put back
 //     skew A                            its clock runs ten times as fast, under `region` only

@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
-#include <utility>
 #include "base/bytes.h"
 #include "base/ids.h"
 

@@ -1,6 +1,7 @@
 #include "wan/shipping/large_messages.h"
 
 #include <algorithm>
+
 #include "base/command_limits.h"
 
 namespace meridian::wan {

@@ -1,6 +1,7 @@
 #include "wan/shipping/piece_gatherer.h"
 
 #include <algorithm>
+
 #include "base/command_limits.h"
 
 namespace meridian::wan {

@@ -1,6 +1,7 @@
 #include "wan/shipping/quorum_writer.h"
 
 #include <algorithm>
+
 #include "base/command_limits.h"
 
 namespace meridian::wan {
