@@ -65,6 +65,18 @@ TEST_F(LagScenarioTest, IsShortUnderALightLoadAndZeroAfterIt) {
   EXPECT_TRUE(SaysThatAllIsThere(LagThere())) << LagThere();
 }
 
+TEST_F(LagScenarioTest, KeepsGrowingWhileTheDisksThereRefuseTheRows) {
+  Put("first");
+  ASSERT_EQ(s.RunUntilQuiet(), "");
+  for (std::uint32_t i = 1; i <= 3; ++i) s.SetRoom(Scenario::Node(2, i), DiskRoom::kScarce);
+  Put("refused");
+  s.RunFor(seconds(3));
+  for (int waited = 3; waited < 40; ++waited) {
+    ASSERT_GT(LagThere()["seconds"].get<double>(), waited - 2.5);
+    s.RunFor(seconds(1));
+  }
+}
+
 TEST_F(LagScenarioTest, IsNeverZeroWhileARegionThatReturnedLacksAnything) {
   Put("first");
   ASSERT_EQ(s.RunUntilQuiet(), "");

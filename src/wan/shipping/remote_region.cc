@@ -237,7 +237,8 @@ void RemoteRegion::Measure(Moment now) {
   if (measured_at_ == view_.changes() && nothing_waits) return;
   measured_at_ = view_.changes();
   const auto own = [this](Actor actor) { return IsOwn(actor); };
-  backlog_ = {};
+  // Rows that were refused go back to the logs, and are no younger for that.
+  const WallTime refused_since = std::exchange(backlog_, {}).oldest.value_or(now.wall);
   std::uint64_t in_logs = 0;
   for (const crdt::PartitionKey key : view_.partitions()) {
     crdt::SeenVector waiting;
@@ -250,7 +251,8 @@ void RemoteRegion::Measure(Moment now) {
     }
     in_logs += waiting.Count();
     // The rest is fresh, and will be fed in a moment.
-    log_ages_.Update(now.wall, key, waiting.Common(view_.Settled(key)));
+    log_ages_.Update(outbox_.Rests(key) ? refused_since : now.wall, key,
+                     waiting.Common(view_.Settled(key)));
   }
   if (backlog_.mutations == 0) return;
   backlog_.bytes = outbox_.waiting_bytes() + in_logs * outbox_.usual_row_bytes();
