@@ -107,6 +107,15 @@ TEST_F(AilingNodesTest, ASetThatLowDisksRefuseLeavesWhatItWouldHaveReplaced) {
   }
 }
 
+TEST_F(AilingNodesTest, DisksThatWriteNothingStillServeRankings) {
+  SetRoom({a_, b_, c_}, DiskRoom::kNone);
+  for (const ProcessId node : {a_, c_}) {
+    EXPECT_EQ(r_.Say(node, "ZRANGE k 0 -1"), "ada");
+    EXPECT_EQ(r_.Say(node, "ZCARD k"), "1");
+    EXPECT_THAT(r_.Say(node, "ZREM k ada"), HasSubstr("is full"));
+  }
+}
+
 TEST_F(AilingNodesTest, AScarceMajorityRefusesValuesAtOnceAndServesTheRest) {
   SetRoom({a_, b_}, DiskRoom::kScarce);
   const Instant began = s_.now();

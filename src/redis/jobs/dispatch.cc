@@ -59,6 +59,9 @@ std::optional<Fallback> FallbackAfter(const Call& call, const api::ClientAnswer&
   if (api::IsRefusalOfValues(failure)) return std::nullopt;
   if (failure.status == api::Status::kTooLarge) return Fallback::kTooLarge;
   if (LacksMajority(failure) && WorksWithoutMajority(call)) return Fallback::kNoMajority;
+  // No new sequencer is about to come, so even a ranking is worth reading whole.
+  if (api::IsRefusalOfAllWrites(failure) && call.command->use == Use::kReads)
+    return Fallback::kNoMajority;
   return std::nullopt;
 }
 
