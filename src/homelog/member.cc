@@ -279,9 +279,11 @@ void Member::Ship(Instant now, const StepResult& result) {
 
 void Member::Offer(Instant now, RegionId region, const Entry& entry) {
   if (!memory_.SendsTo(now, region) || !memory_.peers.at(region).progress.Take(now, entry)) return;
+  const std::size_t size = SizeOf(entry);
+  if (size >= kAppendBytesMax) open_.erase(region);  // Earlier entries need not wait for it.
   AppendTo(region).entries.push_back(entry);
   std::size_t& bytes = open_.at(region).second;
-  bytes += SizeOf(entry);
+  bytes += size;
   if (bytes >= kAppendBytesMax) open_.erase(region);
 }
 

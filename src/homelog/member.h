@@ -28,6 +28,7 @@ namespace meridian::homelog {
 struct Logged {
   std::optional<Entry> entry{};
   std::optional<Position> awaits{};  // The reply leaves once the entry there is committed.
+  Bytes request{};                   // All tries of one request have this name.
 };
 
 enum class Fate : std::uint8_t { kOpen, kCommitted, kUnknown };

@@ -260,6 +260,21 @@ TEST(AwaitedHomeTest, ItsClientsLearnWhyTheyHaveWaited) {
   EXPECT_THAT(h.Await(far), testing::HasSubstr("being restored from a backup"));
 }
 
+TEST(AwaitedHomeTest, StatusTellsAtOnceThatItIsClosedAndUntilItsRestoreHasEnded) {
+  BackupSchedule h(topology::Survives::kUnset);
+  h.s.RunFor(std::chrono::seconds(2));
+  h.asked = h.Replica(1);
+  ASSERT_TRUE(
+      h.Send({api::HomeBackupStep::Kind::kAwait, {h.s.topology().FindNamespace("jobs")->id}}));
+  h.s.RunFor(std::chrono::milliseconds(200));
+  const auto is_closed = [&] {
+    return h.s.Status(h.asked).find("keeps jobs closed") != Bytes::npos;
+  };
+  h.before_step = [&](const api::HomeBackupStep&) { EXPECT_TRUE(is_closed()); };
+  EXPECT_EQ(h.Restore({}, false), "done");
+  EXPECT_FALSE(is_closed());
+}
+
 TEST(AwaitedHomeTest, OneWithoutALogOpensWhenItIsGivenUp) {
   BackupSchedule h(topology::Survives::kUnset);
   h.asked = h.Replica(1);

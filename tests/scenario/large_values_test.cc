@@ -47,6 +47,36 @@ TEST(LargeValuesTest, TheLargestTransactionCostsNoHomeItsLeaseAndCrossesEachLink
   EXPECT_GT(h.StateOf(2).last.at.index, h.counted - 100);
 }
 
+// Each value needs 5 s on the link. The client's node is the sequencer, or forwards to it.
+TEST(LargeValuesTest, ACommandWaitsForEarlierLargeWritesButNotForLaterOnes) {
+  ClusterOptions options = OptionsForLargeValues({.partition_bits = 4});
+  AddHome(options.topology, {1});
+  AddStandbys(options.topology, 2, topology::Survives::kRegion);
+  StandbySchedule h(options);
+  h.AwaitWhole();
+  h.s.cluster().network().SetRate(3'400'000);
+  const RedisWords large{"SET", "large", Bytes(kLargestValueBytes, 'v')};
+  HomeClients::Sent writer = h.Begin(h.Replica(1), {large});
+  h.s.RunFor(milliseconds(200));
+  std::vector<HomeClients::Sent> small;
+  for (const ProcessId node : {h.Replica(1), h.Replica(1, 2)}) {
+    small.push_back(h.Begin(node, {{"GET", "absent"}}));
+    small.push_back(h.Begin(node, {{"INCR", "n"}}));
+  }
+  h.s.RunFor(milliseconds(200));
+  HomeClients::Sent rival = h.Begin(h.Replica(1), {large});
+  for (int i = 0; i < 90; ++i) {
+    h.s.RunFor(milliseconds(100));
+    for (HomeClients::Sent* const one : {&writer, &rival}) {
+      if (!one->connection->IsWaiting()) *one = h.Begin(h.Replica(1), {large});
+    }
+  }
+  for (const HomeClients::Sent& sent : small) {
+    ASSERT_EQ(sent.replies->size(), 1U);
+    EXPECT_FALSE(sent.replies->front().starts_with('-')) << sent.replies->front();
+  }
+}
+
 TEST(LargeValuesTest, SmallWritesOvertakeOneAndAWipedRegionGetsItFromACollectedStore) {
   UsedStore store(OptionsForLargeValues({.partition_bits = 4, .regions = 2}), {.count = 20});
   Scenario& s = store.s;
@@ -65,7 +95,9 @@ TEST(LargeValuesTest, SmallWritesOvertakeOneAndAWipedRegionGetsItFromACollectedS
   store.Wipe();
   s.RunFor(seconds(20));
   EXPECT_TRUE(arrived("large") && arrived("larger"));
-  EXPECT_LT(store.sent, 5 * kLargestValueBytes);
+  // Each value crosses twice. A report of what is held can be older than the last acknowledgement,
+  // and then repeats that one row.
+  EXPECT_LE(store.sent / kLargestValueBytes, 5U);
 }
 
 }  // namespace

@@ -176,8 +176,12 @@ HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
       survey.is_forbidden = survey.is_forbidden || answer.status == api::Status::kForbidden;
     }
   }
-  if (survey.Serves() && answers.at(survey.Where()).values.size() > 1)
-    survey.hindrance = answers.at(survey.Where()).values[1];
+  if (!survey.Serves()) return survey;
+  // Release 0.4 sends only the report.
+  const std::vector<Bytes>& values = answers.at(survey.Where()).values;
+  if (values.size() < 3) return survey;
+  survey.hindrance = values[1];
+  if (const auto full = Decode<std::vector<RegionId>>(values[2])) survey.out_of_space = *full;
   return survey;
 }
 

@@ -214,8 +214,13 @@ bool HomeSurvey::StopsWithout(RegionId standby) const {
 }
 
 std::string HomeSurvey::CostOfLosing(RegionId region) const {
-  if (region == Home()->region) return CostOfLosingHome(*Home(), SurvivesRegion());
-  return StopsWithout(region) ? "an outage until `home promote --force`" : "nothing";
+  const bool is_home = region == Home()->region;
+  if (!is_home && StopsWithout(region)) return "an outage until `home promote --force`";
+  std::string cost = is_home ? CostOfLosingHome(*Home(), SurvivesRegion()) : "nothing";
+  const auto full = std::ranges::find_if(out_of_space, [&](RegionId one) { return one != region; });
+  if (full == out_of_space.end()) return cost;
+  return (cost.starts_with("nothing") ? "" : cost + "; ") + "new values, until " + NameOf(*full) +
+         " has disk space";
 }
 
 }  // namespace meridian::cli

@@ -29,6 +29,7 @@ struct HomeSurvey {
   bool is_forbidden = false;                   // A region has refused the credentials.
   // This sentence says why the home fails commands although it serves. It is empty otherwise.
   std::string hindrance{};
+  std::vector<RegionId> out_of_space{};  // These standbys would take no new values.
 
   std::string NameOf(RegionId region) const;
   bool SurvivesRegion() const { return placement->survives == topology::Survives::kRegion; }

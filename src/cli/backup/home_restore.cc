@@ -62,8 +62,9 @@ class HomeRestoration {
       if (keys == 0 || replaces) continue;
       const bool is_named = terms_.options.is_of_keys || !terms_.options.home.empty();
       Complain("namespace " + terms_.target.FindNamespace(to)->name + " has " + FormatCount(keys) +
-               " keys, and a snapshot does not merge with them. To erase them, repeat this " +
-               "command with `" + (is_named ? "" : "--home " + SavedName() + ' ') + "--replace`");
+               " keys, and a snapshot does not merge with them. " + AdviceOnEmptyDatabases(look) +
+               "To erase them, repeat this command with `" +
+               (is_named ? "" : "--home " + SavedName() + ' ') + "--replace`");
       return kExitUsage;
     }
     const Result<Done> done = Replace(look, replaces);
@@ -91,6 +92,16 @@ class HomeRestoration {
   }
   std::string SavedName() const {
     return terms_.saved.topology->FindPlacement(home_.placement)->name;
+  }
+  std::string AdviceOnEmptyDatabases(const api::HomeBackupResult& look) const {
+    std::string names;
+    for (const auto& [from, to] : ids_) {
+      if (StateIn(look.databases, to).keys != 0 || StateIn(home_.databases, from).keys == 0)
+        continue;
+      names += (names.empty() ? "" : ", ") + terms_.saved.topology->FindNamespace(from)->name;
+    }
+    if (names.empty()) return {};
+    return "To keep them, restore each of these by itself with `--namespace NAME`: " + names + ". ";
   }
   SavedHome Restored() const {
     SavedHome restored = home_;

@@ -139,8 +139,12 @@ api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::T
   }
   slot.effects().is_restore = transact.writes;
   slot.rows().SetIndispensable(true);
-  return HomeBackupRun(*step, topology, placement, rows, slot, given.awaited)
-      .Run(given.journal.get());
+  api::ClientAnswer answer =
+      HomeBackupRun(*step, topology, placement, rows, slot, given.awaited).Run(given.journal.get());
+  // Sweeps find out which databases are closed, and effects that name one say that it is open.
+  if (step->kind == api::HomeBackupStep::Kind::kBegin) slot.effects().littered = step->spaces;
+  if (ObjectionOfRestore(slot, given.awaited)) slot.effects().space = {};
+  return answer;
 }
 
 }  // namespace
@@ -199,7 +203,7 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
     rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
     if (api::HasFailed(decided.decision.result.status)) return decided;
     if (logged) {
-      logged->Log(now, own.name, slot, step.writes, decided);
+      logged->Log(now, own.name, slot, step, decided);
     } else if (step.writes) {
       copy.MoveWritesTo(slot.rows(), decided);
     }

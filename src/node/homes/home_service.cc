@@ -68,7 +68,10 @@ void HomeService::ServeBackup(Moment now, RequestTag tag, ByteView step, bool ma
     return host_.turn.Reply(
         tag, EncodedRefusal(api::Status::kBadRequest, "this is no such step of a home's backup"));
   }
-  if (decoded->kind == api::HomeBackupStep::Kind::kAwait) return Await(tag, decoded->spaces);
+  if (decoded->kind == api::HomeBackupStep::Kind::kAwait) {
+    sweeper_.OnEffects(now, {.littered = decoded->spaces});  // A sweep finds them closed.
+    return Await(tag, decoded->spaces);
+  }
   const topology::Namespace* const space = ring_.topology().FindNamespace(decoded->spaces.front());
   Begin(now, tag, api::HomeStepOf(space == nullptr ? "" : space->name, *decoded));
 }
@@ -124,7 +127,6 @@ void HomeService::Answer(const HomeOrigin& origin, Bytes answer) {
   if (one == nullptr) {
     const NamespaceId space = ended_sweeps_.emplace_back(std::get<HomeSweep>(origin).space);
     const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
-    closed_.erase(space);
     if (decoded && IsObjectionOfRestore(*decoded)) closed_.insert(space);
   } else if (IsOfOwnClient(origin)) {
     own_answers_.emplace_back(one->id, std::move(answer));

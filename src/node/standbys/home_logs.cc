@@ -1,6 +1,7 @@
 #include "node/standbys/home_logs.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "api/home_program.h"
@@ -34,6 +35,14 @@ constexpr Duration kHandsOverAfter = std::chrono::seconds(3);
 
 api::ClientAnswer NotTheSequencer() {
   return Refused(api::Status::kUnavailable, "this node is not the home's sequencer in its region");
+}
+
+std::vector<RegionId> StandbysOutOfSpace(const homelog::Memory& memory) {
+  std::vector<RegionId> regions;
+  for (const auto& [region, peer] : memory.peers) {
+    if (peer.notes.fitness == Fitness::kOutOfSpace) regions.push_back(region);
+  }
+  return regions;
 }
 
 api::ClientAnswer OrderUnconfirmed() {
@@ -178,7 +187,8 @@ void HomeLogs::Look(Moment now, Home& home) {
 void HomeLogs::Deactivate(Home& home) {
   home.is_active = false;
   FailOrders(home, home.member->Pause());
-  for (const Held& held : std::exchange(home.held, {})) FailHeld(held);
+  home.first_tries.clear();
+  for (const Held& held : std::exchange(home.held, {})) FailHeld(held.request);
 }
 
 void HomeLogs::FailOrders(Home& home, const std::vector<homelog::Order>& orders) {
@@ -187,9 +197,9 @@ void HomeLogs::FailOrders(Home& home, const std::vector<homelog::Order>& orders)
   }
 }
 
-void HomeLogs::FailHeld(const Held& held) {
-  due_.push_back({held.request.id, api::HomeRedirect(ring_.self().region,
-                                                     "no second region has confirmed its log")});
+void HomeLogs::FailHeld(const Decided& request) {
+  due_.push_back({request.id, api::HomeRedirect(ring_.self().region,
+                                                "no second region has confirmed its log")});
 }
 
 void HomeLogs::Receive(Moment now, ProcessId from, const local::HomeLogMessage& message) {
@@ -258,11 +268,42 @@ void HomeLogs::OnDecided(Moment now, PlacementId placement, Decided request) {
   const bool is_active = at != homes_.end() && at->second.is_active;
   if (is_active) at->second.member->OnLogged(now.monotonic, logged);
   if (!logged.awaits) return due_.push_back(std::move(request));
-  const bool is_large =
-      is_active && logged.entry && at->second.member->memory().large_entry_at == now.monotonic;
-  Held held{std::move(request),
-            now.monotonic + (is_large ? homelog::kLeaseByEchoes : kHeldForCommit)};
-  is_active ? at->second.held.push_back(std::move(held)) : FailHeld(held);
+  is_active ? Hold(now.monotonic, at->second, std::move(request)) : FailHeld(request);
+}
+
+// A repeat takes the place of its first try, whose asker may have given up. Behind large entries,
+// it would otherwise go to the end of the line each time.
+void HomeLogs::Hold(Instant now, Home& home, Decided request) {
+  Held& held = home.held.emplace_back(Held{std::move(request), now, now + kHeldForCommit});
+  const homelog::Logged& logged = *held.request.effects->logged;
+  if (!logged.request.empty()) {
+    Held* const first = home.first_tries.try_emplace(logged.request, &held).first->second;
+    std::swap(first->request.id, held.request.id);
+  }
+  if (!logged.entry || home.member->memory().large_entry_at != now) return;
+  // Requests that have only read may wait for the same entry.
+  for (Held& one : home.held | std::views::reverse) {
+    if (one.request.effects->logged->awaits != logged.awaits) break;
+    one.until = now + homelog::kLeaseByEchoes;
+  }
+}
+
+// The time of a request begins anew whenever the one before it is committed.
+void HomeLogs::ReleaseHeld(Instant now, Home& home) {
+  for (bool has_progressed = false; !home.held.empty(); home.held.pop_front()) {
+    Held& first = home.held.front();
+    const homelog::Logged& logged = *first.request.effects->logged;
+    const homelog::Fate fate = home.member->FateOf(logged.awaits.value());
+    if (has_progressed) first.until = std::max(first.until, now + kHeldForCommit);
+    if (fate == homelog::Fate::kOpen && now < first.until) return;
+    has_progressed = fate == homelog::Fate::kCommitted;
+    const auto named = home.first_tries.find(logged.request);
+    if (named != home.first_tries.end() && named->second == &first) home.first_tries.erase(named);
+    // HomeWaiters relies on recent probes, and this one may have waited behind a large entry.
+    const bool is_stale = first.request.effects->wait && now - first.decided_at >= kHeldForCommit;
+    has_progressed && !is_stale ? due_.push_back(std::move(first.request))
+                                : FailHeld(first.request);
+  }
 }
 
 bool HomeLogs::IsStandby(PlacementId placement) const {
@@ -322,8 +363,10 @@ bool HomeLogs::EndStep(Moment now, const local::BatchOutcome& outcome) {
   if (result.state.condition != homelog::Condition::kBlank) served_alone_.erase(at->first);
   for (const homelog::OrderResult& done : result.orders) {
     api::ClientAnswer answer = AnswerOfOrder(now.monotonic, home.member->memory(), done);
-    if (done.order.kind == homelog::Order::Kind::kReport && result.state.is_home)
+    if (done.order.kind == homelog::Order::Kind::kReport && result.state.is_home) {
       answer.values.push_back(host_.hindrance(now.monotonic, home.partition));
+      answer.values.push_back(Encode(StandbysOutOfSpace(home.member->memory())));
+    }
     host_.turn.Reply(home.orders.extract(done.order.id).mapped(), api::EncodeAnswer(answer));
   }
   return true;
@@ -368,15 +411,7 @@ void HomeLogs::PrepareBusyNotices(Instant now, const Home& home) {
 std::vector<HomeLogs::Decided> HomeLogs::EndTurn(Moment now) {
   for (auto& [id, home] : homes_) {
     for (const homelog::Addressed& one : home.member->TakeMessages()) Send(now, home, one);
-    for (; !home.held.empty(); home.held.pop_front()) {
-      Held& first = home.held.front();
-      const homelog::Fate fate = home.member->FateOf(*first.request.effects->logged->awaits);
-      if (fate == homelog::Fate::kOpen && now.monotonic < first.until) break;
-      // HomeWaiters relies on recent probes, and this one may have waited behind a large entry.
-      const bool is_stale = first.request.effects->wait && now.monotonic >= first.until;
-      fate == homelog::Fate::kCommitted && !is_stale ? due_.push_back(std::move(first.request))
-                                                     : FailHeld(first);
-    }
+    ReleaseHeld(now.monotonic, home);
   }
   return std::exchange(due_, {});
 }

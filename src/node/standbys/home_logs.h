@@ -107,6 +107,7 @@ class HomeLogs {
  private:
   struct Held {
     Decided request;
+    Instant decided_at;
     Instant until;
   };
   // That node of another region has spoken last, by way of this gateway.
@@ -126,6 +127,7 @@ class HomeLogs {
     Instant unfit_since = kNever;
     Instant lost_since = kNever;  // Since then it has neither served nor followed a home.
     std::deque<Held> held{};
+    std::map<Bytes, Held*> first_tries{};  // These are among the held ones, by their request.
     std::map<RegionId, Way> ways{};
     std::map<std::uint64_t, RequestTag> orders{};
   };
@@ -138,7 +140,9 @@ class HomeLogs {
   void Look(Moment now, Home& home);
   void Deactivate(Home& home);
   void FailOrders(Home& home, const std::vector<homelog::Order>& orders);
-  void FailHeld(const Held& held);
+  void Hold(Instant now, Home& home, Decided request);
+  void ReleaseHeld(Instant now, Home& home);
+  void FailHeld(const Decided& request);
   void PrepareBusyNotices(Instant now, const Home& home);
   void Send(Moment now, const Home& home, const homelog::Addressed& addressed);
   const std::string& NameOf(const Home& home) const;

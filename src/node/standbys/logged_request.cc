@@ -35,19 +35,22 @@ std::optional<api::ClientAnswer> LoggedRequest::Refusal(Moment now) {
                  : std::nullopt;
 }
 
-void LoggedRequest::Log(Moment now, const std::string& space, types::HomeSlot& slot, bool writes,
-                        local::RangeDecision& decided) {
+void LoggedRequest::Log(Moment now, const std::string& space, types::HomeSlot& slot,
+                        const api::Transact& step, local::RangeDecision& decided) {
   std::vector<homelog::Change> changes;
   for (auto& [name, row] : slot.rows().cached()) {
-    if (!writes || !row.is_written) continue;
+    if (!step.writes || !row.is_written) continue;
     changes.push_back({{name.first, name.second}, std::move(row.value)});
     rows_.SetStamp(changes.back().row, crdt::Stamp{row.stamp});
   }
   types::HomeEffects& effects = slot.effects();
   effects.placement = placement_;
   Bytes commands = EncodeWrittenCommands(space, std::exchange(effects.writes, {}));
-  effects.logged = std::make_shared<homelog::Logged>(
-      member_.Log(now, copy_, std::move(changes), std::move(commands)));
+  homelog::Logged logged = member_.Log(now, copy_, std::move(changes), std::move(commands));
+  // The answer to a probe belongs to the try that waits.
+  if (logged.awaits && !effects.wait && !effects.renewed)
+    logged.request = Encode(step.ticket) + space;
+  effects.logged = std::make_shared<homelog::Logged>(std::move(logged));
   rows_.MoveWritesTo(decided);
   api::MarkHome(decided.decision.result, member_.memory().settings.self);
 }

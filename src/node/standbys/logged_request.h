@@ -20,8 +20,8 @@ class LoggedRequest {
 
   // Returns nothing if this region may run the request.
   std::optional<api::ClientAnswer> Refusal(Moment now);
-  // Adds the slot's rows to the decision if `writes` is set, and with them their entry.
-  void Log(Moment now, const std::string& space, types::HomeSlot& slot, bool writes,
+  // Adds the slot's rows to the decision if the step writes, and with them their entry.
+  void Log(Moment now, const std::string& space, types::HomeSlot& slot, const api::Transact& step,
            local::RangeDecision& decided);
 
  private:

@@ -50,5 +50,22 @@ TEST(HomeSurveyTest, EveryOutageNamesTheCommandThatHelps) {
   EXPECT_THAT(AdviceFor({kCopying}), HasSubstr("restore BACKUP --home queues`"));
 }
 
+TEST(HomeSurveyTest, AStandbyWithoutDiskSpaceMakesTheOthersIndispensable) {
+  topology::Topology topology = sim::MakeTopology({});
+  sim::AddHome(topology, {1});
+  sim::AddStandbys(topology, 3, topology::Survives::kRegion);
+  HomeSurvey survey{&topology, &topology.placements.back()};
+  survey.reports[{1}] = {.region = {1},
+                         .condition = CopyCondition::kComplete,
+                         .is_home = true,
+                         .voters = {{1}, {2}, {3}},
+                         .peers = {{{2}, true, {}, true}, {{3}, true, {}, true}}};
+  EXPECT_EQ(survey.CostOfLosing({3}), "nothing");
+  survey.out_of_space = {{2}};
+  EXPECT_EQ(survey.CostOfLosing({2}), "nothing");
+  EXPECT_EQ(survey.CostOfLosing({3}), "new values, until r2 has disk space");
+  EXPECT_THAT(survey.CostOfLosing({1}), testing::HasSubstr("until r2 has disk space"));
+}
+
 }  // namespace
 }  // namespace meridian::cli
