@@ -6,6 +6,7 @@
 
 #include "api/program.h"
 #include "base/cluster_slot.h"
+#include "base/count_text.h"
 #include "redis/activity.h"
 #include "redis/client_rights.h"
 #include "redis/jobs/dispatch.h"
@@ -63,10 +64,15 @@ std::string WhyTooLarge(const RespParser::Command& parsed, const CommandLimits& 
                         const RespLimits& of_parser) {
   if (parsed.longest_word_bytes > limits.value_bytes)
     return ValueTooLarge(parsed.longest_word_bytes, limits.value_bytes);
-  return limits.Exceeded("a word has more than " + std::to_string(of_parser.word_bytes_max) +
-                         " bytes, or all of them more than " +
-                         std::to_string(of_parser.command_bytes_max) + ", or there are more than " +
-                         std::to_string(of_parser.words_max));
+  if (parsed.longest_word_bytes > of_parser.word_bytes_max) {
+    return limits.Exceeded("a word has more than " + std::to_string(of_parser.word_bytes_max) +
+                           " bytes");
+  }
+  return limits.Exceeded(parsed.words.size() >= of_parser.words_max
+                             ? "a command has at most " + FormatCount(of_parser.words_max) +
+                                   " words"
+                             : "the words of a command have at most " +
+                                   MebibytesText(of_parser.command_bytes_max) + " together");
 }
 
 }  // namespace

@@ -166,6 +166,7 @@ api::Transact TransactOf(std::shared_ptr<const Program> program) {
     writes |= command.use == Use::kWrites;
   }
   others = types::Distinct(std::move(others));
+  others.resize(std::min<std::size_t>(others.size(), api::kPageMax));  // They are only a hint.
   api::OnKey first{program->space, Bytes(lowest.value_or("script"))};  // it has to run somewhere
   first.options.timeout_ms = api::kStepTimeoutMs;
   return {std::move(first), {others.begin(), others.end()}, {}, writes, std::move(program)};

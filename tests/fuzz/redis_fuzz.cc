@@ -84,10 +84,11 @@ bool Converses(ByteView bytes) {
     }
     replies += conversation.TakeReplies();
   }
-  // Each word that is queued or watched also counts with the string that holds it.
+  // Each word that is queued, watched or of an unfinished command also counts with its string.
   const bool may_queue =
       replies.find("+QUEUED") != Bytes::npos || redis::Lower(bytes).find("watch") != Bytes::npos;
-  const std::size_t overhead = may_queue ? bytes.size() / 2 * sizeof(Bytes) : 0;
+  const auto bulk_words = static_cast<std::size_t>(std::ranges::count(bytes, '$'));
+  const std::size_t overhead = (may_queue ? bytes.size() / 2 : bulk_words) * sizeof(Bytes);
   if (conversation.bytes() > bytes.size() + overhead)
     Stop("redis", "keeps more than it was sent", bytes);
   if (CountReplies(replies) > conversation.commands() + 1) Stop("redis", "replies twice", bytes);

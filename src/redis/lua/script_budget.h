@@ -29,9 +29,12 @@ struct ScriptBudget {
            time() > kTimeMax;
   }
   Bytes WhyStopped() const {
-    return OverLimit("ERR the script has needed more than 100 million steps, 2 s of CPU or " +
-                     MebibytesText(limits.script_memory()) +
-                     ", and was stopped; nothing was written");
+    const Bytes tail = ", and was stopped; nothing was written";
+    if (IsSpent())
+      return OverLimit("ERR the script has needed more than 100 million steps or 2 s of CPU" +
+                       tail);
+    return limits.Exceeded("ERR the script has needed more than " +
+                           MebibytesText(limits.script_memory()) + tail);
   }
 
   std::uint64_t steps = 0;

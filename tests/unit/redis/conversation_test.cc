@@ -87,7 +87,7 @@ TEST_F(ConversationTest, WhatTheNodeRefusesIsAnErrorThatSaysWhetherToRepeatIt) {
   EXPECT_EQ(reply_to("GET a", api::Status::kUnavailable), "-CLUSTERDOWN why\r\n");
   EXPECT_EQ(reply_to("SET a 1", api::Status::kUnavailable), "-ERR why\r\n");
   EXPECT_EQ(reply_to("GET a", api::Status::kTimeout), "-ERR why\r\n");
-  EXPECT_EQ(reply_to("SET a 1", api::Status::kTooLarge), "-ERR why\r\n");
+  EXPECT_EQ(reply_to("SET a 1", api::Status::kTooLarge), "-ERR why (over a limit)\r\n");
 }
 
 TEST_F(ConversationTest, AWordThatIsTooLongCostsOneCommandOnly) {

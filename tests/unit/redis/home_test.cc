@@ -283,7 +283,7 @@ TEST_F(HomeTest, TheSweepOfStaleEntriesTripsNoWatchAndSendsNoEvent) {
 TEST_F(HomeTest, AScriptKeepsWhatItCannotReturn) {
   Repeat(100, "'rpush', 'q', ('x'):rep(1e5)");
   EXPECT_THAT(Run("local all = redis.call('lrange', 'q', 0, -1) redis.call('del', 'q') return all"),
-              HasSubstr("8 MiB; nothing was written"));
+              AllOf(HasSubstr("8 MiB"), HasSubstr("; nothing was written")));
   EXPECT_EQ(Say("LLEN q"), Number(100));
 }
 

@@ -95,7 +95,7 @@ TEST_F(InPartsTest, SettingAFieldOrAScoreDeletesItsIncrements) {
 
 TEST_F(InPartsTest, WhatMustBeAtomicIsRefused) {
   for (const char* const line : {"SET a 1 NX", "GETDEL a", "APPEND a x", "SPOP s", "ZPOPMIN z"}) {
-    EXPECT_EQ(SayInParts(line), "-ERR large\r\n") << line;
+    EXPECT_EQ(SayInParts(line), "-ERR large (over a limit)\r\n") << line;
   }
   EXPECT_THAT(SayInParts("ZADD z INCR 1 m"), testing::StartsWith("-ERR a score is incremented"));
   EXPECT_THAT(Say("SMOVE a b m"), testing::StartsWith("-CROSSSLOT"));

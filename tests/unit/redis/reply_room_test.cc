@@ -112,7 +112,8 @@ TEST_F(ReplyRoomTest, ACommandThatCannotFitIsRefusedAndTheConnectionGoesOn) {
     conversation->Receive(node.now(), "MGET" + Repeated(" ", 40, pages, "") + "\r\nPING\r\n");
     EXPECT_LT(AnswerWhatIsAsked(share), share.ahead_bytes + 2 * share.command_bytes_max);
     EXPECT_EQ(conversation->TakeReplies(),
-              "-ERR what is asked for has more than 1 MiB: ask for less at once\r\n+PONG\r\n");
+              "-ERR what is asked for has more than 1 MiB: ask for less at once (over a limit)\r\n"
+              "+PONG\r\n");
   }
 }
 

@@ -60,7 +60,7 @@ TEST_F(ScriptsTest, JsonCannotOutgrowTheSandbox) {
   }
   EXPECT_THAT(Eval("local text, all = '[' .. ('{},'):rep(1e5) .. '1]', {} "
                    "for i = 1, 99 do all[i] = select(2, pcall(cjson.decode, text)) end"),
-              HasSubstr(ScriptBudget().WhyStopped()));
+              HasSubstr("and was stopped; nothing was written"));
 }
 
 TEST_F(ScriptsTest, BitsAreCombined) {

@@ -37,6 +37,12 @@ TEST_F(TransactionsTest, AWatchedKeyThatChangesOrEndsStopsIt) {
   EXPECT_THAT(Say("WATCH a\r\nMULTI\r\nSET a 2\r\nEXEC"), EndsWith("*1\r\n" + kOk));
 }
 
+TEST_F(TransactionsTest, OnlyRowsLimitTheNumberOfItsKeys) {
+  std::vector<Bytes> words{"MSETNX"};
+  for (int i = 0; i < 10'100; ++i) words.insert(words.end(), {"{a}" + std::to_string(i), "1"});
+  EXPECT_EQ(Send(Texts(words)), Number(1));
+}
+
 TEST_F(TransactionsTest, SeveralSlotsGoInStepsUnlessWatchedOrACluster) {
   const Bytes both = "MULTI\r\nSET a 1\r\nSET b 2\r\nMGET a b\r\nEXEC";
   EXPECT_THAT(Say(both), EndsWith(kOk + kOk + Texts({"1", "2"})));
@@ -101,10 +107,10 @@ TEST_F(TransactionsTest, ScriptsAreKnownByTheirDigest) {
 }
 
 TEST_F(TransactionsTest, AScriptThatIsStoppedHasWrittenNothing) {
-  for (const Bytes greed : {"while true do pcall(function() while true do end end) end",
-                            "local s = 'x' while true do s = s .. s end"}) {
-    EXPECT_THAT(Eval("redis.call('set', KEYS[1], 1) " + greed),
-                HasSubstr(ScriptBudget().WhyStopped()));
+  for (const auto& [greed, limit] : std::vector<std::pair<Bytes, Bytes>>{
+           {"while true do pcall(function() while true do end end) end", "100 million steps"},
+           {"local s = 'x' while true do s = s .. s end", "it grows with --memory"}}) {
+    EXPECT_THAT(Eval("redis.call('set', KEYS[1], 1) " + greed), HasSubstr(limit));
     EXPECT_EQ(Say("GET k"), kNone);
   }
 }
@@ -144,7 +150,7 @@ TEST_F(TransactionsTest, WorkThatCannotBeStoppedIsRefusedBefore) {
   std::vector<Bytes> words(2000, "f");
   words[0] = "HMGET";
   words[1].resize(90'000);
-  EXPECT_THAT(Send(Texts(words)), HasSubstr("too long"));
+  EXPECT_THAT(Send(Texts(words)), HasSubstr("the key has 90000 bytes"));
 }
 
 }  // namespace

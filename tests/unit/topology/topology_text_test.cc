@@ -258,7 +258,7 @@ TEST(TopologyTextTest, NumbersHaveRanges) {
   refuses("partitions: 64", "partitions: 8", "16 to 4096");
   refuses("weight: 50", "weight: 10001", "0 to 10000");
   refuses("us-east: 2", "us-east: 0", "1 to 32");
-  refuses("key_bytes: 512", "key_bytes: 1025", "1 to 1024");
+  refuses("key_bytes: 512", "key_bytes: 16385", "1 to 16384");
   refuses("value_bytes: 4096", "value_bytes: 16777217", "1 to 16777216");
   refuses("epoch: 7", "epoch: 0", "1 to 9223372036854775807");
   refuses("epoch: 7", "epoch: [7]", "1 to 9223372036854775807");

@@ -66,7 +66,7 @@ TEST_F(BitmapCommandsTest, ABitThatStaysIsNotWritten) {
 
 TEST_F(BitmapCommandsTest, AnOffsetBeyondTheValueLimitWritesNothing) {
   EXPECT_THAT(Say("SETBIT a 4294967295 1"), testing::HasSubstr("maximum allowed size"));
-  EXPECT_THAT(Say("BITFIELD a SET u8 0 1 SET u8 #5000000 1"), testing::HasSubstr("maximum"));
+  EXPECT_THAT(Say("BITFIELD a SET u8 0 1 SET u8 #17000000 1"), testing::HasSubstr("maximum"));
   EXPECT_THAT(Say("SETBIT a 8388608 1"), testing::HasSubstr("nothing was written"));
   EXPECT_EQ(Say("EXISTS a\r\nSETBIT a 8388607 1"), Number(0) + Number(0));
 }
@@ -84,7 +84,7 @@ TEST_F(BitmapCommandsTest, TheWorkOfAScriptAndTheSourcesOfBitopAreLimited) {
   Say("SETBIT a 8388607 1");
   Bytes line = "BITOP OR to";
   for (int i = 0; i < 65; ++i) line += " a";
-  EXPECT_EQ(Say(line), "-ERR the sources have more than 64 MiB\r\n");
+  EXPECT_EQ(Say(line), "-ERR the sources have more than 64 MiB (over a limit)\r\n");
   EXPECT_THAT(Say("EVAL \"for i = 1, 200 do redis.call('BITPOS', KEYS[1], 0) end\" 1 a"),
               testing::StartsWith("-ERR"));
 }

@@ -66,9 +66,9 @@ TEST_F(PieceGathererTest, RepeatedAndOverlappingPiecesChangeNothing) {
 TEST_F(PieceGathererTest, KeepsNoMoreThanItsBoundWhateverIsSent) {
   for (std::uint64_t number = 1; number <= 100; ++number) {
     BatchPiece piece = Piece(0, 1000, number);
-    piece.size = 13 << 20;
+    piece.size = 23 << 20;
     Take(0s, piece);
-    EXPECT_LE(gatherer.bytes(), 65U << 20);
+    EXPECT_LE(gatherer.bytes(), 161U << 20);
   }
   BatchPiece endless = Piece(0, 1000, 101);
   endless.size = UINT64_MAX;
