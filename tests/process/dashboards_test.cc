@@ -245,6 +245,8 @@ std::vector<Figure> FiguresOfAlerts(const Prometheus& prometheus) {
     if (expression.starts_with("meridian_certificate_")) continue;
     // It has no home either; tests/queues/standbys_test.py looks for those metrics.
     if (expression.find("meridian_node_home_") != std::string::npos) continue;
+    // Nor has it a Redis port; limits_test.py looks for that metric.
+    if (expression.find("meridian_redis_over_limit_total") != std::string::npos) continue;
     EXPECT_TRUE(std::regex_search(expression, comparison)) << expression;
     figures.push_back({alert["name"], std::regex_replace(expression, comparison, " $1 bool "),
                        alert["annotations"]["summary"]});

@@ -110,9 +110,13 @@ TEST_F(AilingNodesTest, ASetThatLowDisksRefuseLeavesWhatItWouldHaveReplaced) {
 TEST_F(AilingNodesTest, DisksThatWriteNothingStillServeRankings) {
   SetRoom({a_, b_, c_}, DiskRoom::kNone);
   for (const ProcessId node : {a_, c_}) {
-    EXPECT_EQ(r_.Say(node, "ZRANGE k 0 -1"), "ada");
-    EXPECT_EQ(r_.Say(node, "ZCARD k"), "1");
-    EXPECT_THAT(r_.Say(node, "ZREM k ada"), HasSubstr("is full"));
+    std::vector<std::string> replies;
+    std::make_shared<RedisConnection>(s_.cluster(), node, RedisConnectionOptions{})
+        ->Send({{"ZRANGE", "k", "0", "-1"}, {"ZREM", "k", "ada"}, {"ZCARD", "k"}},
+               [&](std::size_t, const Bytes& reply) { replies.push_back(PlainReply(reply)); });
+    s_.RunFor(seconds(1));
+    ASSERT_THAT(replies, testing::ElementsAre("ada", HasSubstr("is full"), "1"));
+    EXPECT_THAT(r_.Say(node, "ZCARD k"), HasSubstr("is full")) << "this one has to be ordered";
   }
 }
 

@@ -225,7 +225,7 @@ TEST(HomesTest, AWaiterGetsItsJobAfterTwoSyncs) {
 TEST(HomesTest, AnIdleWorkerAsksEverySecondAndWritesNothing) {
   HomeSchedule h;
   const HomeSchedule::Sent worker = h.Begin(h.far, {{"BLPOP", "q", "0"}});
-  h.s.RunFor(seconds(2));
+  h.s.RunFor(seconds(6));  // Just after a takeover, it has to probe once more.
   const auto seen = [&] {
     const crdt::PartitionKey home{kHomePlacement, h.s.topology().PartitionOfHome(kHomePlacement)};
     return h.s.cluster().ring_node(h.a).replica().log().Seen(home).ToString();
