@@ -204,6 +204,7 @@ void RunScriptCommand(ProgramRun& run, const RedisCommand& command, Words words,
   };
   types::HomeSlot* const home = run.slot.home();
   types::HomeDatabase* const callers = home != nullptr ? &home->database() : nullptr;
+  run.script_budget.earlier_steps = run.script_budget.steps;
   const ScriptOutcome outcome = RunScript({words[1], keys, words.subspan(3 + keys.size()), call},
                                           run.cpu_clock, run.script_budget, reply);
   if (home != nullptr) home->Select(*callers);  // A script selects only for itself.

@@ -24,23 +24,44 @@ struct ScriptBudget {
   static constexpr Duration kTimeMax = std::chrono::seconds(10);
 
   Duration time() const { return lua_time + command_time; }
+  // Larger backlogs fit into a larger node, and one script has to be able to clear them.
+  Duration lua_time_max() const {
+    return kLuaTimeMax + (kTimeMax - kLuaTimeMax) * static_cast<int>(limits.growth) /
+                             static_cast<int>(CommandLimits::kFullGrowth);
+  }
+  // Only a transaction of many scripts gets more steps there, so an endless one is stopped as soon.
+  std::uint64_t all_steps_max() const {
+    return kStepsMax + 4 * kStepsMax * limits.growth / CommandLimits::kFullGrowth;
+  }
+  bool HasTooManySteps() const {
+    return (steps - earlier_steps > kStepsMax || steps > all_steps_max()) &&
+           time() > kAlwaysGranted;
+  }
   bool IsSpent() const {
-    return (steps > kStepsMax && time() > kAlwaysGranted) || lua_time > kLuaTimeMax ||
-           time() > kTimeMax;
+    return HasTooManySteps() || lua_time > lua_time_max() || time() > kTimeMax;
   }
   Bytes WhyStopped() const {
-    const Bytes tail = ", and was stopped; nothing was written";
-    if (IsSpent())
-      return OverLimit("ERR the script has needed more than 100 million steps or 2 s of CPU" +
-                       tail);
-    return limits.Exceeded("ERR the script has needed more than " +
-                           MebibytesText(limits.script_memory()) + tail);
+    const auto needed = [](const Bytes& what) {
+      return "ERR the script has needed more than " + what +
+             ", and was stopped; nothing was written";
+    };
+    if (HasTooManySteps()) {
+      return steps - earlier_steps > kStepsMax
+                 ? OverLimit(needed("100 million steps"))
+                 : limits.Exceeded(needed(std::to_string(all_steps_max() / 1'000'000) +
+                                          " million steps with those before it"));
+    }
+    if (time() > kTimeMax) return OverLimit(needed("10 s of CPU"));
+    return limits.Exceeded(needed(IsSpent()
+                                      ? std::to_string(Milliseconds(lua_time_max())) + " ms of CPU"
+                                      : MebibytesText(limits.script_memory())));
   }
 
   std::uint64_t steps = 0;
   Duration lua_time{};
   Duration command_time{};  // This is the server's own work inside redis.call.
   CommandLimits limits{};
+  std::uint64_t earlier_steps = 0;  // The transaction's earlier scripts have taken these.
 };
 
 }  // namespace meridian::redis

@@ -90,6 +90,21 @@ TEST_F(ScriptBudgetTest, DecodingArgumentsAddsLittleToAnEmptyScript) {
   EXPECT_LT(budget_.steps, empty + 1000);
 }
 
+TEST_F(ScriptBudgetTest, ALargerNodeAllowsMoreTimeAndMoreScriptsButNoLongerOne) {
+  budget_.lua_time = std::chrono::seconds(9);
+  EXPECT_TRUE(budget_.IsSpent());
+  EXPECT_NE(budget_.WhyStopped().find("2000 ms of CPU"), Bytes::npos);
+  EXPECT_NE(budget_.WhyStopped().find("--memory"), Bytes::npos);
+  budget_.limits = kLargestLimits;
+  EXPECT_FALSE(budget_.IsSpent());
+  budget_.steps = ScriptBudget::kStepsMax + 1;
+  EXPECT_TRUE(budget_.IsSpent());
+  budget_.earlier_steps = ScriptBudget::kStepsMax;
+  EXPECT_FALSE(budget_.IsSpent());
+  budget_.earlier_steps = budget_.steps = 5 * ScriptBudget::kStepsMax + 1;
+  EXPECT_NE(budget_.WhyStopped().find("500 million steps"), Bytes::npos);
+}
+
 TEST_F(ScriptBudgetTest, TimeStopsWhatIsNotCounted) {
   EXPECT_FALSE(Ends("while true do end", [] { return cpu_time += milliseconds(1); }));
   EXPECT_LT(budget_.steps, ScriptBudget::kStepsMax / 100);
