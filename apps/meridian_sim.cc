@@ -26,6 +26,7 @@ struct Arguments {
   bool cold = false;
   std::optional<bool> homes;
   bool failovers = false;
+  bool nearest = false;
   bool outages = false;
   bool log_alone = false;
   bool wide = false;
@@ -108,6 +109,9 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-health", sim::Plant::kHideHealth},
     {"hide-problems", sim::Plant::kHideProblems},
     {"unfit-standbys", sim::Plant::kUnfitStandbys},
+    {"need-no-dots", sim::Plant::kNeedNoDots},
+    {"need-no-entries", sim::Plant::kNeedNoEntries},
+    {"fresh-standbys", sim::Plant::kFreshStandbys},
 };
 
 constexpr const char* kFooter =
@@ -134,6 +138,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
   options.failovers = arguments.failovers;
+  options.nearest = arguments.nearest;
   options.outages = arguments.outages;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
@@ -154,6 +159,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
   if (arguments.failovers) command += " --failovers";
+  if (arguments.nearest) command += " --nearest";
   if (arguments.outages) command += " --outages";
   if (arguments.log_alone) command += " --home-log";
   return command + " --trace";
@@ -309,6 +315,10 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
                "disks are full or hang and links saturate for long, and status has to say so")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log");
+  app.add_flag("--nearest", arguments.nearest,
+               "under the faults of --failovers, clients read the nearest copy or a standby")
+      ->excludes(homes, rebuilds, failovers)
+      ->excludes("--home-log", "--outages");
 }
 
 }  // namespace

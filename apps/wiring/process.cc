@@ -114,7 +114,8 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
                         space->keyspace_events,
                         ring.topology().FindPlacement(space->placement)->evict_above,
                         ring.topology().redis_sharded,
-                        ring.topology().Syncs(space->id)};
+                        ring.topology().Syncs(space->id),
+                        space->read_level == topology::ReadLevel::kOne};
   }
   return databases;
 }

@@ -27,6 +27,7 @@ script is a rate limiter's: `eval` runs it on the same key from all connections,
 any of 10,000. An error or a nil in a reply fails the run. CPU counts only during a system's turn.
 
   benchmarks/redis kvrocks --quick
+  benchmarks/redis kvrocks --nearest --pipeline 16 --commands get,mget
   benchmarks/redis --baseline OLD/bin --commands set-p16,pipeline,multi
 
 Needs the ports of config/topologies, 7396 to 7399, and 7701 to 7733.
@@ -124,6 +125,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--valkey", default="valkey-server", metavar="PROGRAM", help="default: the one on PATH")
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=3, help="of Meridian and of Kvrocks")
     parser.add_argument("--second-region", action="store_true", help="beside Kvrocks: another region overwrites the strings, 500 a second")
+    parser.add_argument("--nearest", action="store_true", help="Meridian's namespace has `read_level: one`")
     parser.add_argument("--connections", type=int, help="instead of 50, or of the 1,000 of standbys")
     parser.add_argument("--pipeline", type=int, default=1, metavar="DEPTH", help="commands that a connection sends at once")
     parser.add_argument("--commands", type=command_names, metavar="A,B", help=f"some of {', '.join(workloads.WORKLOADS)}")
@@ -142,6 +144,8 @@ def arguments() -> argparse.Namespace:
         parser.error("--rows must be above 0")
     if told.second_region and told.what != "kvrocks":
         parser.error("only kvrocks takes --second-region")
+    if told.nearest and told.what not in ("kvrocks", "valkey", "builds"):
+        parser.error("only kvrocks, valkey and builds take --nearest")
     if told.what == "starved" and told.nodes != 3:
         parser.error("starved needs three nodes")
     if told.what == "valkey" and not shutil.which(told.valkey):
@@ -181,7 +185,8 @@ def main() -> int:
         with systems.meridian("Meridian", told.bin, nodes=told.nodes, sample=systems.HOME_TOPOLOGY) as home:
             million_jobs.measure(home)
         return 0
-    with systems.meridian("Meridian", told.bin, nodes=told.nodes, has_second_region=told.second_region) as ours:
+    with systems.meridian("Meridian", told.bin, nodes=told.nodes, has_second_region=told.second_region,
+                          reads_nearest=told.nearest) as ours:
         if told.what in ("cpu", "fuzz"):
             return 0 if {"cpu": cpu, "fuzz": fuzz}[told.what](ours.pids, told.seconds) else 1
         if told.what == "script":

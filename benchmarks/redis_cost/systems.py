@@ -42,12 +42,15 @@ def redis_ports(topology: str) -> list[int]:
 
 @contextlib.contextmanager
 def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
-             has_second_region: bool = False, sample: Path = TOPOLOGY) -> Iterator[System]:
+             has_second_region: bool = False, sample: Path = TOPOLOGY,
+             reads_nearest: bool = False) -> Iterator[System]:
     """The ports and processes are those of the first region."""
     text = re.sub(r"\b76\d\d\b", lambda port: str(int(port[0]) + port_shift), sample.read_text())
     if sample == TOPOLOGY:
         # A baseline may be too old for these fields.
         text = re.sub(r"allow_flush: true, |, sentinel: \d+|  db: .*\n", "", text)
+    if reads_nearest:
+        text = text.replace("policy: lww", "policy: lww, read_level: one")
     text = with_nodes(text, nodes)
     whole = second_region.added_to(text) if has_second_region else text
     with measured_sandbox(bin_dir, whole) as box:

@@ -66,6 +66,20 @@ bool Numbered<T>::DecodeInto(Result<Command>& into, std::uint8_t number, ByteVie
 
 }  // namespace
 
+void Transact::Carry(std::shared_ptr<const Program> whole, std::size_t place_of_unit) {
+  commands = std::move(whole);
+  unit = home_use == HomeUse::kNone ? &commands->units.at(place_of_unit) : nullptr;
+  commands_bytes = unit != nullptr ? SizeOfSlotProgram(space, *unit) : SizeOf(*commands);
+}
+
+Bytes Transact::EncodeCommands() const {
+  if (unit != nullptr) return EncodeSlotProgram(space, *commands, *unit, room);
+  Bytes out;
+  out.reserve(commands_bytes);
+  EncodeTo(out, *commands);
+  return out;
+}
+
 Bytes EncodeCommand(const Command& command) {
   return EncodeAny(command);
 }

@@ -233,27 +233,33 @@ struct Expire : OnKey {
 };
 
 // Runs a program on keys of one slot, as one step in the order of conditional writes
-// (api/program.h). One value: what the program has returned. In a home, the program and its answer
-// are those of api/home_program.h.
+// (api/program.h). One value: what the program has returned. In a home, the answer is that of
+// api/home_program.h. At Level::kOne, a step that only reads is a nearest read: one copy may answer
+// it outside that order.
 struct Transact : OnKey {
   static constexpr std::uint8_t kNumber = 0x6c;
 
   std::vector<Bytes> more_keys;  // that it is likely to need
   Bytes program;
   bool writes = true;  // false: its writes are refused, and the role `read` is enough
-  // Within the process that has made the program, these two stand for `program`.
+  // Within the process that has made the program, these four stand for `program`.
   std::shared_ptr<const Program> commands{};
+  const Unit* unit = nullptr;  // Outside homes, the step runs only this one of its units.
+  std::size_t commands_bytes = 0;
   std::uint64_t room = 0;
   // Only this process's Redis server can say that it is for a home, for this is not encoded. The
   // node then adds a ticket.
   HomeUse home_use = HomeUse::kNone;
   HomeTicket ticket{};
 
-  std::size_t ProgramBytes() const { return commands ? SizeOf(*commands) : program.size(); }
+  // Requires that `space` and `home_use` are set.
+  void Carry(std::shared_ptr<const Program> whole, std::size_t place_of_unit = 0);
+  std::size_t ProgramBytes() const { return commands ? commands_bytes : program.size(); }
+  Bytes EncodeCommands() const;  // Requires `commands`.
 
   template <class Archive>
   void serialize(Archive& archive) {
-    Bytes encoded = commands ? EncodeProgram(*commands, room) : Bytes();
+    Bytes encoded = commands ? EncodeCommands() : Bytes();
     archive(space, key, options, element, more_keys, commands ? encoded : program, writes);
     codec::Trailing(archive, ticket);
   }
@@ -717,6 +723,14 @@ inline bool IsForAnyCopy(const KeyCommand& command) {
 template <class Write>
 const Write* WriteIn(const KeyCommand& command) {
   return std::get_if<Write>(std::get_if<WriteCommand>(&command));
+}
+
+inline bool IsNearestRead(const Transact& step) {
+  return !step.writes && step.options.level == Level::kOne && step.options.replicas == 0;
+}
+inline bool IsNearestRead(const KeyCommand& command) {
+  const auto* const step = WriteIn<Transact>(command);
+  return step != nullptr && IsNearestRead(*step);
 }
 
 // Such a request can be sent any number of times, because the home keeps a receipt.

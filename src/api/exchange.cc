@@ -22,6 +22,10 @@ Status StatusOf(const Answer& answer) {
   return answer.exchange ? answer.exchange->answer.status : StatusIn(answer.body);
 }
 
+Status StatusOfPart(const Exchange& part) {
+  return part.body.empty() ? part.answer.status : StatusIn(part.body);
+}
+
 std::size_t SizeOf(const Request& request) {
   return request.exchange ? request.exchange->command_bytes : request.body.size();
 }

@@ -7,7 +7,7 @@
 namespace meridian::api {
 namespace {
 
-// No HomeProgram begins with this byte.
+// No Program begins with this byte.
 constexpr std::uint8_t kBackupStepMark = 0x80;
 constexpr std::uint32_t kBackupStepTimeoutMs = 8000;
 constexpr std::size_t kRestoredRowsMax = 2000;
@@ -17,7 +17,8 @@ constexpr std::size_t kPagesOfChangesMax = 200;
 }  // namespace
 
 Transact HomeStepOf(const std::string& space, const HomeBackupStep& step) {
-  Transact transact = HomeStepOf(space, HomeProgram{}, step.Writes(), "(backup)");
+  Transact transact = HomeStepOf(space, Program{}, step.Writes(), "(backup)");
+  transact.commands = nullptr;
   transact.program = EncodeVersioned(kBackupStepMark, step);
   transact.options.timeout_ms = kBackupStepTimeoutMs;
   return transact;

@@ -11,14 +11,13 @@ constexpr std::size_t kHotKeyBytesMax = 128;
 
 }  // namespace
 
-Transact HomeStepOf(const std::string& space, const HomeProgram& program, bool writes,
-                    ByteView key) {
+Transact HomeStepOf(const std::string& space, Program program, bool writes, ByteView key) {
   Transact step;
   step.space = space;
   step.key = key.empty() ? "(no key)" : key.substr(0, kHotKeyBytesMax);
-  step.program = Encode(program);
   step.writes = writes;
   step.home_use = HomeUse::kPlain;
+  step.Carry(std::make_shared<const Program>(std::move(program)));
   return step;
 }
 
@@ -52,9 +51,10 @@ void MarkWoken(ClientAnswer& answer) {
   if (answer.values.size() == 2) answer.values[1] = Encode(note);
 }
 
-void MarkHome(ClientAnswer& answer, RegionId home) {
+void MarkHome(ClientAnswer& answer, RegionId home, Bytes log_end) {
   HomeNote note = HomeNoteIn(answer);
   note.home = home;
+  note.log_end = std::move(log_end);
   if (answer.values.size() == 2) answer.values[1] = Encode(note);
 }
 

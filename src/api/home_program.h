@@ -1,4 +1,4 @@
-// What an api::Transact carries to a home, and what it is answered with.
+// How a program (api/program.h) travels to a home, and what it is answered with.
 //
 //     program   SADD q a | MULTI LPUSH q:a job, PUBLISH c x EXEC | BRPOP q:b 2 | GET n
 //     result    1        | 1, and a message to publish
@@ -17,51 +17,6 @@
 #include "api/command.h"
 
 namespace meridian::api {
-
-// One command, or a transaction with its watched keys. WATCH itself has only those keys.
-struct HomeUnit {
-  bool is_transaction = false;
-  std::vector<std::vector<Bytes>> commands{};
-  std::vector<Bytes> watched{};
-  std::vector<std::uint64_t> digests{};
-
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(is_transaction, commands, watched, digests);
-  }
-};
-
-enum class HomeTask : std::uint8_t {
-  kUnits,
-  kProbe,  // A blocking command asks whether it would find something now. Nothing is written.
-  kCount,  // The numbers of the result are the keys, and those with a TTL.
-  kList,   // Lists the keys that match the name, from the cursor on. Its number is the next cursor.
-  kFlush,
-  // The sequencer's node sends these two itself. They go on from the cursor, and have no receipts.
-  kSweep,       // It expires the named keys first.
-  kReturnPops,  // It puts back what has been owed for too long.
-  // A probe goes on waiting, without its words. The cursor is the number of that probe's result.
-  kRenew,
-};
-
-struct HomeProgram {
-  HomeTask task = HomeTask::kUnits;
-  bool is_resp3 = false;
-  bool may_use_all = false;  // Its client may publish, and write to other databases.
-  std::vector<HomeUnit> units{};
-  std::uint64_t waited_ms = 0;  // The first unit has been blocked for so long.
-  // For units these are their scripts, each of which a command names by its place here.
-  std::vector<Bytes> names{};
-  std::optional<std::uint64_t> cursor{};
-  // The units may flush only these namespaces, because the audit log has recorded that.
-  std::vector<Bytes> audited_flushes{};
-
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor, audited_flushes);
-    codec::Require(task <= HomeTask::kRenew, "unknown task");
-  }
-};
 
 struct HomeMessage {
   Bytes body;  // This is the body of a Broadcast.
@@ -119,16 +74,18 @@ struct HomeNote {
   std::uint64_t overtaken_by = 0;
   bool is_woken = false;
   RegionId home{};  // A home that can move says which region has answered.
+  // From format 5 on, it also says where its log ended then. Only nodes can read this.
+  Bytes log_end{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(owed, overtaken_by, is_woken, home);
+    codec::Trailing(archive, log_end);
   }
 };
 
 // `key` only names it among the hot keys.
-Transact HomeStepOf(const std::string& space, const HomeProgram& program, bool writes,
-                    ByteView key = {});
+Transact HomeStepOf(const std::string& space, Program program, bool writes, ByteView key = {});
 
 Bytes EncodeHomeResult(const HomeResult& result);
 // `result` may also be an encoded ProgramResult that asks for more room.
@@ -137,7 +94,7 @@ ClientAnswer HomeAnswerOf(Bytes result, const HomeNote& note);
 HomeNote HomeNoteIn(const ClientAnswer& answer);
 std::optional<HomeResult> HomeResultIn(const ClientAnswer& answer);
 void MarkWoken(ClientAnswer& answer);
-void MarkHome(ClientAnswer& answer, RegionId home);
+void MarkHome(ClientAnswer& answer, RegionId home, Bytes log_end);
 
 // The region is no home that serves, whichever of its nodes is asked. `home` is where to ask, or 0.
 ClientAnswer HomeRedirect(RegionId home, std::string why);

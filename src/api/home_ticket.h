@@ -4,6 +4,8 @@
 
 #include <cstdint>
 
+#include "base/bytes.h"
+#include "base/codec.h"
 #include "base/ids.h"
 
 namespace meridian::api {
@@ -24,11 +26,14 @@ struct HomeTicket {
   std::uint64_t start = 0;      // This differs at each of them.
   std::uint64_t delivered = 0;  // A client has got the pops of the lane's request with this number.
   std::uint64_t room = 0;       // The replies may have so many bytes, or any number for 0.
+  // A nearest read needs a copy that has reached this HomeNote::log_end, unless it is empty.
+  Bytes needs{};
 
   bool empty() const { return number == 0; }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(sender, lane, number, start, delivered, room);
+    codec::Trailing(archive, needs);
   }
 };
 

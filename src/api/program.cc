@@ -14,6 +14,8 @@ namespace {
 constexpr char kMessageMark = '>';
 constexpr ByteView kEmptyResult("\0\0", 2);
 constexpr std::size_t kVarintBytesMax = 10;
+constexpr unsigned kResp3Flag = 1;
+constexpr unsigned kPublishFlag = 2;
 
 std::size_t VarintBytesOf(std::uint64_t number) {
   return (static_cast<std::size_t>(std::bit_width(number | 1U)) + 6) / 7;
@@ -33,23 +35,70 @@ std::optional<ByteView> BehindEmptyResult(const ClientAnswer& answer) {
   return result.substr(kEmptyResult.size());
 }
 
-}  // namespace
-
-std::size_t SizeOf(const Program& program) {
-  std::size_t bytes = VarintBytesOf(program.space.size()) + program.space.size() + 1 +
-                      EncodedBytesOf(program.watched) + VarintBytesOf(program.digests.size()) +
-                      VarintBytesOf(program.commands.size());
-  for (const std::uint64_t digest : program.digests) bytes += VarintBytesOf(digest);
-  for (const std::vector<Bytes>& words : program.commands) bytes += EncodedBytesOf(words);
+std::size_t EncodedBytesOf(const Unit& unit) {
+  std::size_t bytes = EncodedBytesOf(unit.watched) + VarintBytesOf(unit.digests.size()) +
+                      VarintBytesOf(unit.commands.size());
+  for (const std::uint64_t digest : unit.digests) bytes += VarintBytesOf(digest);
+  for (const std::vector<Bytes>& words : unit.commands) bytes += EncodedBytesOf(words);
   return bytes;
 }
 
-Bytes EncodeProgram(const Program& program, std::uint64_t room) {
+// The two flags share a byte. The room is encoded last, and only if it is set.
+struct SlotProgramReader {
+  SlotProgram program;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    std::uint8_t flags = 0;
+    Unit& unit = program.unit;
+    archive(program.space, flags, unit.watched, unit.digests, unit.commands);
+    codec::Require(flags <= (kResp3Flag | kPublishFlag), "unknown flags");
+    program.is_resp3 = (flags & kResp3Flag) != 0;
+    program.may_publish = (flags & kPublishFlag) != 0;
+    if (archive.empty()) return;
+    archive(program.room);
+    codec::Require(program.room != 0, "no limit takes no byte");
+  }
+};
+
+}  // namespace
+
+std::shared_ptr<Program> ProgramOf(Unit unit) {
+  auto program = std::make_shared<Program>();
+  program->units.push_back(std::move(unit));
+  return program;
+}
+
+Bytes EncodeSlotProgram(ByteView space, const Program& program, const Unit& unit,
+                        std::uint64_t room) {
   Bytes out;
-  out.reserve(SizeOf(program) + kVarintBytesMax);
-  EncodeTo(out, program);
-  if (room != 0) EncodeTo(out, room);
+  out.reserve(SizeOfSlotProgram(space, unit) + kVarintBytesMax);
+  codec::Writer writer(out);
+  writer.Varint(space.size());
+  writer.Raw(space.data(), space.size());
+  const auto flags = static_cast<std::uint8_t>((program.is_resp3 ? kResp3Flag : 0U) |
+                                               (program.may_use_all ? kPublishFlag : 0U));
+  writer(flags, unit.watched, unit.digests, unit.commands);
+  if (room != 0) writer(room);
   return out;
+}
+
+std::optional<SlotProgram> DecodeSlotProgram(ByteView bytes) {
+  Result<SlotProgramReader> read = Decode<SlotProgramReader>(bytes);
+  return read ? std::optional(std::move(read->program)) : std::nullopt;
+}
+
+// The task, the two flags and the cursor's presence take a byte each, as does a unit's flag.
+std::size_t SizeOf(const Program& program) {
+  std::size_t bytes = 4 + VarintBytesOf(program.units.size()) + VarintBytesOf(program.waited_ms) +
+                      EncodedBytesOf(program.names) + EncodedBytesOf(program.audited_flushes) +
+                      (program.cursor ? VarintBytesOf(*program.cursor) : 0);
+  for (const Unit& unit : program.units) bytes += 1 + EncodedBytesOf(unit);
+  return bytes;
+}
+
+std::size_t SizeOfSlotProgram(ByteView space, const Unit& unit) {
+  return VarintBytesOf(space.size()) + space.size() + 1 + EncodedBytesOf(unit);
 }
 
 Bytes EncodeResult(const ProgramResult& result) {

@@ -182,7 +182,7 @@ Objected TransactObjection(const Transact& transact) {
   if (transact.more_keys.size() > kPageMax) {
     return Refused(Status::kTooLarge, OverLimit("a transaction has at most 10,000 keys"));
   }
-  if (!SuitsOrdering(transact.options)) {
+  if (!SuitsOrdering(transact.options) && !IsNearestRead(transact)) {
     return BadRequest("a transaction is always at local_quorum or global_quorum; leave w out");
   }
   return WholeObjection(transact, 1);

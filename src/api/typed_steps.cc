@@ -11,8 +11,7 @@ namespace {
 
 Transact TypedStep(const OnKey& on, bool writes, std::vector<std::vector<Bytes>> commands) {
   Transact step{{on.space, on.key, on.options}, {}, {}, writes};
-  step.commands =
-      std::make_shared<Program>(Program{.space = on.space, .commands = std::move(commands)});
+  step.Carry(ProgramOf({.commands = std::move(commands)}));
   if (on.options.timeout_ms == 0) step.options.timeout_ms = kStepTimeoutMs;
   return step;
 }

@@ -38,6 +38,8 @@ enum class Capability : std::uint8_t {
   kLargeCommands,       // Limits grow with the memory budget, and a key may be empty.
   kPagedValues,         // A home keeps a large value in a page, and not in its key's row.
   kRenewedWaits,        // A blocked command goes on waiting without naming its keys again.
+  kStepGroups,          // The steps of one connection travel to a sequencer in one request.
+  kNearestReads,        // One copy, or a standby, may answer a step that only reads.
 };
 
 // Returns the first format that has the capability.
@@ -66,7 +68,9 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kNumberedBroadcasts:
     case Capability::kLargeCommands:
     case Capability::kPagedValues:
-    case Capability::kRenewedWaits: return 5;
+    case Capability::kRenewedWaits:
+    case Capability::kStepGroups:
+    case Capability::kNearestReads: return 5;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

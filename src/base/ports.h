@@ -69,7 +69,7 @@ struct ReadAhead {
   friend auto operator<=>(const ReadAhead&, const ReadAhead&) = default;
 };
 
-// Reads that bring entries into the cache. Their results and errors are thrown away.
+// Reads that bring entries into the cache. The machine learns neither results nor errors.
 struct Prefetch {
   std::uint64_t id = 0;
   std::vector<ReadAhead> reads;
@@ -168,6 +168,12 @@ class Storage {
   // The same keys from the last to the first.
   virtual Result<Done> ScanBack(Column column, ByteView from, ByteView to,
                                 const std::function<bool(const Entry&)>& visit) const = 0;
+
+  // Reads a key on another thread, so that the next GetCached of it succeeds.
+  virtual Result<Done> GetAhead(Column column, ByteView key) const {
+    const Result<std::optional<Bytes>> found = Get(column, key);
+    return found ? Result<Done>(Done{}) : found.failure();
+  }
 
   // These two never wait for the disk. They return false where that would be needed, or where the
   // read fails. What a scan has visited until then is right.

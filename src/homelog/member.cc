@@ -16,6 +16,8 @@ constexpr Duration kElectionTakes = milliseconds(1500);
 // A home that is only busy is waited for so long after its last append.
 constexpr Duration kBusyHomeAwaitedFor = std::chrono::seconds(20);
 constexpr Duration kOrdersHoldFor = std::chrono::seconds(10);
+constexpr Duration kBetweenEndsOfHome = milliseconds(100);
+constexpr std::uint64_t kPulseMsMax = std::uint64_t{1} << 50;  // No clock overflows with this.
 constexpr std::uint64_t kEntriesWorthATrim = 256;
 constexpr std::size_t kAppendBytesMax = std::size_t{256} << 10;
 constexpr std::size_t kInboxMessagesMax = 2048;
@@ -77,7 +79,7 @@ void Member::Receive(Instant now, Message message) {
     } else if (memory_.Leads(own)) {
       peer.progress.OnReport(now, from, own);
       Commit();
-      if (!peer.notes.echo.empty()) CountEchoes();
+      if (peer.notes.echo.index != 0) CountEchoes();
     }
   }
   if (is_new) newly_heard_.push_back(from.copy.region);
@@ -85,6 +87,7 @@ void Member::Receive(Instant now, Message message) {
               (own.condition == Condition::kBlank && own.id.region == memory_.settings.first_home);
   if (message.kind == Message::Kind::kAppend && from.promised >= own.promised) {
     memory_.heard_home_at = memory_.appended_at = now;
+    NoteEndOfHome(now, message);
   }
   if (message.kind == Message::Kind::kMismatch) memory_.mismatched = from.promised;
   CountVoice(message);
@@ -92,6 +95,25 @@ void Member::Receive(Instant now, Message message) {
       message.kind == Message::Kind::kAsk) {
     Keep(std::move(message));
   }
+}
+
+void Member::NoteEndOfHome(Instant now, const Message& append) {
+  auto& ends = memory_.ends_of_home;
+  while (!ends.empty() && now - ends.front().first >= kStaleAtMost) ends.pop_front();
+  const Pulse& pulse = append.notes.echo.pulse;
+  if (pulse.empty() || pulse.reign != memory_.state.reign) return;
+  const Instant at(milliseconds(std::min<std::uint64_t>(pulse.at_ms, kPulseMsMax)));
+  if (ends.empty() || at >= ends.back().first + kBetweenEndsOfHome)
+    ends.emplace_back(at, append.from.last);
+}
+
+Pulse Member::PulseFor(RegionId region, Message::Kind kind) const {
+  const State& own = memory_.state;
+  if (!memory_.settings.serves_reads) return {};
+  if (kind == Message::Kind::kAppend) return memory_.peers.at(region).echoed_pulse;
+  if (own.is_home || region != own.promised.home.region) return {};
+  const std::int64_t at_ms = Milliseconds(memory_.stepped_at.time_since_epoch());
+  return at_ms < 0 ? Pulse{} : Pulse{own.reign, static_cast<std::uint64_t>(at_ms)};
 }
 
 void Member::CountVoice(const Message& message) {
@@ -154,7 +176,10 @@ void Member::BeginStep(Instant now) {
   running_ = {random_.Next() | 1, std::exchange(inbox_, {}), std::exchange(orders_, {})};
   inbox_bytes_ = 0;
   has_work_ = false;
-  for (auto& [region, peer] : memory_.peers) peer.progress.RewindIfLate(now, memory_.state);
+  for (auto& [region, peer] : memory_.peers) {
+    peer.progress.RewindIfLate(now, memory_.state);
+    peer.pulse_before_step = peer.notes.echo.pulse;
+  }
 }
 
 std::optional<StepResult> Member::RunStep(Moment now, Rows& rows) const {
@@ -183,6 +208,8 @@ void Member::EndStep(Instant now, const StepResult& result) {
   has_work_ = has_work_ || result.has_more;
   has_stepped_as_leaver_ = !memory_.settings.Stays(memory_.settings.self);
   if (result.is_beat) memory_.beat_at = result.ran_at + kBeat;
+  memory_.stepped_at = now;
+  for (auto& [region, peer] : memory_.peers) peer.echoed_pulse = peer.pulse_before_step;
   open_.clear();
   FollowRole(now, result);
   FollowCampaign(now, result);
@@ -341,6 +368,14 @@ Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes co
   return logged;
 }
 
+Logged Member::LogNearestRead(const State& own) const {
+  Logged logged;
+  const bool may_be_undone = memory_.settings.survives_region && own.last.voters.ids.size() > 1 &&
+                             FateOf(own.last.at) != Fate::kCommitted;
+  if (may_be_undone) logged.awaits = own.last.at;
+  return logged;
+}
+
 void Member::OnLogged(Instant now, const Logged& logged) {
   State& own = memory_.state;
   if (!memory_.Leads(own)) return;
@@ -376,7 +411,7 @@ Message Member::MessageTo(RegionId region, Message::Kind kind) const {
           {},
           own.condition == Condition::kBlank
               ? notes
-              : Notes{notes.fitness, {}, {echoes ? followed.index : 0}}};
+              : Notes{notes.fitness, {}, {echoes ? followed.index : 0, PulseFor(region, kind)}}};
 }
 
 void Member::Send(RegionId region, Message::Kind kind, bool is_beat) {

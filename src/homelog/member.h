@@ -63,6 +63,8 @@ class Member {
 
   // Requires a copy for which Memory::RefusalOf has no objection. It writes the changes to it.
   Logged Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands) const;
+  // The same for a nearest read, which waits only for the entries that it has seen.
+  Logged LogNearestRead(const State& own) const;
   void OnLogged(Instant now, const Logged& logged);
   Fate FateOf(const Position& awaited) const;
 
@@ -79,6 +81,8 @@ class Member {
   // Returns the append of this turn that has room for more.
   Append& AppendTo(RegionId region);
   void Keep(Message message);
+  void NoteEndOfHome(Instant now, const Message& append);
+  Pulse PulseFor(RegionId region, Message::Kind kind) const;
   void CountVoice(const Message& message);
   void FollowRole(Instant now, const StepResult& result);
   void FollowCampaign(Instant now, const StepResult& result);

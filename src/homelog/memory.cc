@@ -126,6 +126,25 @@ std::optional<Term> Memory::HigherTerm(const State& own) const {
   return highest > own.promised ? std::optional(highest) : std::nullopt;
 }
 
+// An entry of the home's own term is committed once a majority holds it, whether the home knows of
+// that or not. If the home wrote it after some moment, no other home had been elected by then.
+bool Memory::MayShow(Instant now, const State& own) const {
+  if (own.is_home || own.condition != Condition::kComplete || own.reign != state.reign ||
+      own.last.at.term != own.promised) {
+    return false;
+  }
+  const Voters& voters = own.last.voters;
+  const bool completes_majority = voters.Has(own.id) && voters.IsMajority([&](CopyId id) {
+    return id == own.id || id == own.promised.home;
+  });
+  const std::uint64_t known = completes_majority ? own.last.at.index : own.committed;
+  if (settings.survives_region && known < own.last.at.index) return false;
+  return std::ranges::any_of(ends_of_home, [&](const auto& end) {
+    return now - end.first < kStaleAtMost && end.second.term == own.promised &&
+           end.second.index < known;
+  });
+}
+
 std::uint64_t Memory::CommittedOf(const State& own) const {
   return std::max(own.committed, Leads(own) ? std::min(committed, own.last.at.index) : 0);
 }

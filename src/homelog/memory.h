@@ -30,6 +30,8 @@ inline constexpr Duration kElectionWait = std::chrono::seconds(6);
 inline constexpr Duration kHeardFor = std::chrono::seconds(3);
 // A home that needs no lease tries so long to hear its standby after it was down.
 inline constexpr Duration kListensAfterStart = std::chrono::seconds(8);
+// A standby answers nearest reads only if it has all that was acknowledged so long ago.
+inline constexpr Duration kStaleAtMost = std::chrono::seconds(5);
 inline constexpr Instant kLongAgo = Instant{} - std::chrono::hours(24);
 
 // This is what the topology says, and what the node knows of its region.
@@ -42,6 +44,7 @@ struct Settings {
   std::uint64_t log_bytes_max = 0;  // With 0 the log waits for every member.
   bool streams_pages = false;       // Every member keeps a page that has come too early.
   bool echoes_beats = false;
+  bool serves_reads = false;  // Every member knows pulses, and nearest reads.
   // An entry is large beyond either of these. For others, a failover loses at most one lease.
   std::size_t usual_entry_bytes = CommandLimits().home_written_bytes();
   std::size_t usual_entry_rows = CommandLimits().home_written_rows();
@@ -65,7 +68,9 @@ struct Peer {
   Instant probed_at = kLongAgo;
   Notes notes{};
   Instant unfit_at = kLongAgo;
-  Progress progress{};  // This is of the term that Memory::led names.
+  Pulse pulse_before_step{};  // This had come when the running step began.
+  Pulse echoed_pulse{};       // A step has been decided since this one came.
+  Progress progress{};        // This is of the term that Memory::led names.
 };
 
 // This is for a request that is not run here.
@@ -97,6 +102,9 @@ struct Memory {
   // The log had stood still at this entry when this node took it over.
   Position resumed_at{};
   Instant listens_until = kLongAgo;
+  Instant stepped_at = kLongAgo;
+  // After each of these moments, the home's log has ended at that position. The oldest is first.
+  std::deque<std::pair<Instant, Position>> ends_of_home{};
 
   // The rest is about the term in which this region was last seen to be the home.
   Term led{};
@@ -121,6 +129,9 @@ struct Memory {
   bool SendsTo(Instant now, RegionId region) const;
   // Returns a higher term than the state's, if a region has told of one.
   std::optional<Term> HigherTerm(const State& own) const;
+
+  // Whether a standby in this state may answer a nearest read.
+  bool MayShow(Instant now, const State& own) const;
 
   // The following are about the home, whose state may be later than the remembered one.
   bool Leads(const State& own) const { return own.is_home && own.promised == led; }

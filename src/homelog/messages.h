@@ -64,13 +64,28 @@ struct Append {
   }
 };
 
+// A moment on the clock of a standby's sequencer. Its home repeats it in appends, and so shows that
+// they tell of a later state of the log.
+struct Pulse {
+  std::uint64_t reign = 0;
+  std::uint64_t at_ms = 0;
+
+  bool empty() const { return reign == 0; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(reign, at_ms);
+  }
+};
+
 struct Echo {
   std::uint64_t index = 0;
+  Pulse pulse{};
 
-  bool empty() const { return index == 0; }
+  bool empty() const { return index == 0 && pulse.empty(); }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(index);
+    codec::Trailing(archive, pulse);
   }
 };
 

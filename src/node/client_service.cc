@@ -7,6 +7,7 @@
 #include "api/request_rules.h"
 #include "api/starting.h"
 #include "api/write_stall.h"
+#include "base/cluster_slot.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
 #include "node/eviction/evictor.h"
@@ -16,19 +17,12 @@ namespace {
 
 constexpr int kRoundsOfATurn = 16;
 constexpr Duration kLookAgain = std::chrono::milliseconds(50);
-constexpr const char* kTooLate =
-    "the request reached this node after its sender had switched to another; nothing was done";
 
 std::unique_ptr<api::KeyCommand> SpareOf(const KeyRequest& request) {
   auto command = std::make_unique<api::KeyCommand>(request.command);
   api::OnKeyOf(*command).key = request.row.key;
   api::OnKeyOf(*command).element = request.row.element;
   return command;
-}
-
-Instant BeginByOf(const api::KeyCommand& command) {
-  const std::uint64_t begin_by_us = api::OnKeyOf(command).options.begin_by_us;
-  return begin_by_us == 0 ? kNever : PeerClock::Heard(begin_by_us);
 }
 
 }  // namespace
@@ -71,6 +65,19 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
 
 ClientService::~ClientService() = default;
 
+Instant ClientService::BeginByOf(const api::KeyCommand& command) {
+  const std::uint64_t begin_by_us = api::OnKeyOf(command).options.begin_by_us;
+  return begin_by_us == 0 ? kNever : PeerClock::Heard(begin_by_us);
+}
+
+bool ClientService::RefuseIfLate(Moment now, const Waiting& waiting) {
+  if (now.monotonic <= waiting.begin_by) return false;
+  RefuseTo(waiting.origin, api::Status::kUnavailable,
+           "the request reached this node after its sender had switched to another; nothing was "
+           "done");
+  return true;
+}
+
 std::uint64_t ClientService::evicted_keys() const {
   return evictor_->evicted_keys();
 }
@@ -87,8 +94,20 @@ void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
     return AnswerTo(tag, api::EncodeAnswer(*refusal));
   Waiting waiting{tag, BeginByOf(command)};
   waiting.exchange = std::move(exchange);
-  if (now.monotonic > waiting.begin_by) return RefuseTo(tag, api::Status::kUnavailable, kTooLate);
-  Admit(now, std::move(waiting), std::move(command), std::nullopt);
+  if (!RefuseIfLate(now, waiting)) Admit(now, std::move(waiting), std::move(command), std::nullopt);
+}
+
+void ClientService::ServeSteps(Moment now, RequestTag tag,
+                               const std::shared_ptr<api::Exchange>& whole) {
+  const std::uint64_t group = groups_.Begin(tag, whole);
+  forwarder_.BeginGathering();
+  for (const std::shared_ptr<api::Exchange>& part : whole->parts) {
+    auto& step = std::get<api::KeyCommand>(part->command);
+    Waiting waiting{GroupPart{group, part.get()}, BeginByOf(step)};
+    if (!RefuseIfLate(now, waiting)) Admit(now, std::move(waiting), std::move(step), std::nullopt);
+  }
+  forwarder_.EndGathering(now, tickets_);
+  EndForwarded(now);
 }
 
 void ClientService::ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand command) {
@@ -167,53 +186,14 @@ void ClientService::BeginBatched(Moment now) {
     Waiting waiting{place, BeginByOf(next->command)};
     api::RequestOptions& options = api::OnKeyOf(next->command).options;
     const auto left_ms = Milliseconds(TimeoutOf(options) - (now.monotonic - next->queued_at));
-    if (now.monotonic > waiting.begin_by) {
-      RefuseTo(place, api::Status::kUnavailable, kTooLate);
-    } else if (left_ms <= 0) {
+    if (RefuseIfLate(now, waiting)) continue;
+    if (left_ms <= 0) {
       RefuseTo(place, api::Status::kTimeout, "the reads before it took all the time; not begun");
     } else {
       options.timeout_ms = static_cast<std::uint32_t>(left_ms);
       Admit(now, std::move(waiting), std::move(next->command), std::nullopt);
     }
   }
-}
-
-void ClientService::OnForward(Moment now, ProcessId from, local::Forward forward, Duration left) {
-  if (forward.incarnation != incarnation_) {
-    // An incarnation that does not last must not be addressed: the next start may draw the same.
-    const BatchId known = coordinator_.IsReady() ? BatchId{} : turn_.Barrier();
-    return turn_.Send(
-        from, Pack(local::ForwardRefused{forward.id, forward.incarnation, incarnation_}), known);
-  }
-  if (counter_.OnForward(from, forward)) return;
-  for (const local::ReceiptAck& ack : forward.for_sequencer.acks) {
-    if (!ordering_.OnReceiptAck(ack)) forwarder_.PassOn(now, {from.number}, ack);
-  }
-  const Peer origin{from, forward.id};
-  Result<api::Command> command = api::DecodeCommand(forward.request);
-  auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
-  if (on_key == nullptr) {
-    if (forward.request == api::EncodeCommand(api::GetClock{})) {
-      return AnswerTo(origin, api::EncodeAnswer(api::AnswerWithClock(now.monotonic)));
-    }
-    return RefuseTo(origin, api::Status::kBadRequest,
-                    "the forwarded request is neither a read nor a write");
-  }
-  // What was met before is being done: a copy of it that comes late is ignored.
-  if (forwarded_here_.WasMet(from, forward.id)) return;
-  Waiting waiting{origin, BeginByOf(*on_key)};
-  if (now.monotonic > waiting.begin_by) {
-    return RefuseTo(origin, api::Status::kUnavailable, kTooLate);
-  }
-  forwarded_here_.Insert(from, forward.id);
-  waiting.terms = {std::move(forward.for_sequencer.report), ring_.view(),
-                   forward.for_sequencer.attempt};
-  Admit(now, std::move(waiting), std::move(*on_key), left);
-}
-
-void ClientService::RefuseForward(ProcessId from, const local::Forward& forward) {
-  if (forwarded_here_.WasMet(from, forward.id)) return;
-  turn_.Send(from, Pack(local::ForwardRefused{forward.id, incarnation_, incarnation_}));
 }
 
 std::optional<api::ClientAnswer> ClientService::WhyNotServing() const {
@@ -230,8 +210,7 @@ std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin
   const auto* const home = std::get_if<HomeOrigin>(&origin);
   const bool finishes = leaving_ && home != nullptr && homes_.IsOfOwnClient(*home);
   if (auto refusal = finishes ? std::nullopt : WhyNotServing()) return refusal;
-  const bool is_of_client =
-      std::holds_alternative<RequestTag>(origin) || std::holds_alternative<BatchPlace>(origin);
+  const bool is_of_client = home == nullptr && !std::holds_alternative<Peer>(origin);
   if (is_of_client && api::HasHomeTicket(command)) {
     return api::OnlyForRedis(api::OnKeyOf(command).space);
   }
@@ -240,16 +219,30 @@ std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin
   return loading_.ObjectionTo(command);
 }
 
-void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
+void ClientService::Admit(Moment now, Waiting&& waiting, api::KeyCommand&& command,
                           std::optional<Duration> left) {
   if (const auto refusal = ObjectionTo(waiting.origin, command)) {
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
+  // A node of the previous release would refuse it.
+  if (api::IsNearestRead(command) && !ring_.Supports(Capability::kNearestReads))
+    api::OnKeyOf(command).options.level = api::Level::kLocalQuorum;
   auto resolved = Resolve(ring_, signer_, std::move(command));
   if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) {
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
   KeyRequest& request = std::get<KeyRequest>(resolved);
+  const bool is_nearest = api::IsNearestRead(request.command);
+  if ((is_nearest || api::CanChangeData(request.command)) && !api::HasHomeTicket(request.command)) {
+    waiting.noted = own_writes_.Begin(request.partition, SlotOf(request.row.key), !is_nearest,
+                                      api::WriteIn<api::Transact>(request.command) != nullptr);
+    if (is_nearest && TakeNearest(now, waiting, request, left)) return;
+  }
+  Assign(now, std::move(waiting), request, left);
+}
+
+void ClientService::Assign(Moment now, Waiting&& waiting, KeyRequest& request,
+                           std::optional<Duration> left) {
   const topology::PreferenceList& list = *request.list;
   const bool is_filling = coordinator_.IsIncomplete(request.partition);
   const bool is_sequenced = IsOrdered(request.command);
@@ -283,12 +276,12 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   waiting.deadline = now.monotonic + timeout;
   waiting.shown = ShownTo(request.command);
   const std::uint64_t id = tickets_.Next();
-  requests_.emplace(id, std::move(waiting));
+  requests_.emplace_hint(requests_.end(), id, std::move(waiting));
   runs ? Run(now, id, std::move(request)) : Forward(now, id, std::move(request), route);
 }
 
 // Nobody may begin when the client has turned elsewhere.
-void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest request, Route route) {
+void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest&& request, Route route) {
   const Waiting& waiting = requests_.at(id);
   const Duration open = std::min(waiting.deadline, waiting.begin_by) - now.monotonic;
   route.attempt = waiting.terms.attempt;
@@ -296,7 +289,7 @@ void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest request, Ro
   EndForwarded(now);
 }
 
-void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
+void ClientService::Run(Moment now, std::uint64_t id, KeyRequest&& request) {
   Waiting& waiting = requests_.at(id);
   if (const auto refusal = RoomObjection(ring_, ShortageOf(request), request.command))
     return Finish(id, *refusal);
@@ -309,13 +302,8 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
                                   api::WriteIn<api::Transact>(request.command) != nullptr;
     waiting.global = std::make_unique<GlobalWrite>(request.partition, builds_on_others);
   }
-  if (std::get_if<HomeSweep>(std::get_if<HomeOrigin>(&waiting.origin)) == nullptr) {
-    hot_keys_.Count(
-        now.monotonic,
-        api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
-        request.row);
-  }
-  evictor_->OnRequest(now, request);
+  if (std::get_if<HomeSweep>(std::get_if<HomeOrigin>(&waiting.origin)) == nullptr)
+    CountUse(now, request);
   if (RowRequests::Suits(request.command)) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
   } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
@@ -327,12 +315,19 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   }
 }
 
+void ClientService::CountUse(Moment now, const KeyRequest& request) {
+  hot_keys_.Count(now.monotonic,
+                  api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
+                  request.row);
+  evictor_->OnRequest(now, request);
+}
+
 bool ClientService::FollowStall(Moment now) {
   stalled_since_ = options_.IsStalled() ? std::min(stalled_since_, now.monotonic) : kNever;
   return stalled_since_ != kNever;
 }
 
-void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest request) {
+void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest&& request) {
   const Waiting& waiting = requests_.at(id);
   const auto* const write = std::get_if<api::WriteCommand>(&request.command);
   const auto* const increment = write == nullptr ? nullptr : std::get_if<api::Increment>(write);
@@ -397,7 +392,7 @@ std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waitin
   return std::nullopt;
 }
 
-void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request) {
+void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest&& request) {
   Waiting& waiting = requests_.at(id);
   waiting.terms.waits_for_copies = waiting.global != nullptr;
   const local::Shortage shortage = ShortageOf(request);
@@ -438,7 +433,12 @@ void ClientService::EndForwarded(Moment now) {
     const auto at = requests_.find(ended.id);
     MERIDIAN_CHECK(at != requests_.end());
     if (ended.answer) {
-      AnswerTo(at->second.origin, std::move(*ended.answer));
+      const Waiting& waiting = at->second;
+      if (waiting.noted && !std::holds_alternative<Peer>(waiting.origin) &&
+          !api::HasFailed(api::StatusIn(*ended.answer))) {
+        own_writes_.OnAnswered(*waiting.noted, std::exchange(ended.needs.dots, std::nullopt));
+      }
+      AnswerTo(waiting.origin, std::move(*ended.answer), {}, std::move(ended.needs));
       requests_.erase(at);
     } else if (ended.retry) {
       Retry(now, std::move(ended));
@@ -449,27 +449,11 @@ void ClientService::EndForwarded(Moment now) {
   }
 }
 
-void ClientService::OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded) {
-  if (counter_.OnForwarded(now, forwarded)) return;
-  forwarder_.OnForwarded(now, from, std::move(forwarded));
-  EndForwarded(now);
-}
-
-void ClientService::OnForwardRefused(Moment now, ProcessId from,
-                                     const local::ForwardRefused& refused) {
-  if (refused.incarnation == 0) {
-    forwarder_.choice().OnStarting(now.monotonic, {from.number});
-    if (refused.addressed != 0) return;  // It cannot tell what an earlier start has done.
-  }
-  if (counter_.OnRefused(now, refused)) return;
-  forwarder_.OnRefused(now, from, refused);
-  EndForwarded(now);
-}
-
 void ClientService::FollowView(Moment now) {
   counter_.FollowView(now);
   homes_.FollowView();
   evictor_->FollowView();
+  own_writes_.FollowView();
   forwarder_.FollowView(now);
   EndForwarded(now);
 }
@@ -484,6 +468,8 @@ void ClientService::Tick(Moment now) {
   counter_.Tick(now);
   homes_.Tick(now);
   evictor_->Tick(now);
+  groups_.Tick(now.monotonic);
+  nearest_.Tick(now.monotonic);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -492,7 +478,7 @@ Instant ClientService::NextDeadline() const {
   if (!is_settled_) return Instant{};
   return std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
                    majorities_.NextDeadline(), counter_.NextDeadline(), homes_.NextDeadline(),
-                   evictor_->NextDeadline()});
+                   evictor_->NextDeadline(), groups_.NextDeadline(), nearest_.NextDeadline()});
 }
 
 Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
@@ -515,6 +501,7 @@ void ClientService::Settle(Moment now) {
   for (EndedRequest& ended : majorities_.TakeEnded()) {
     Finish(ended.id, std::move(ended.answer), ended.after);
   }
+  ResumeNearest(now);
   homes_.BeginSteps(now);
   ordering_.Advance(now);
   for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
@@ -533,6 +520,8 @@ void ClientService::Settle(Moment now) {
     SettleOnce(now, std::move(outcomes), std::move(ranges));
     is_settled_ &= !batches_.MayHaveNext();
   }
+  groups_.EndTurn();
+  nearest_.EndTurn();
 }
 
 void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
@@ -644,25 +633,42 @@ void ClientService::Finish(std::uint64_t id, api::ClientAnswer answer, BatchId a
   const bool was_forwarded = waiting.may_have_acted && Writes(waiting.shown);
   if (api::HasFailed(answer.status) && (answer.maybe || was_forwarded))
     api::MarkPerhapsDone(answer);
-  if (waiting.exchange) {
+  local::NeededDots needs;
+  if (waiting.noted && !api::HasFailed(answer.status)) needs = NoteSuccess(waiting);
+  Tell(waiting, std::move(answer), after, std::move(needs));
+  requests_.erase(at);
+}
+
+// An answer is encoded only if it leaves the process.
+void ClientService::Tell(Waiting& waiting, api::ClientAnswer&& answer, BatchId after,
+                         local::NeededDots needs) {
+  if (const auto* const part = std::get_if<GroupPart>(&waiting.origin)) {
+    part->exchange->answer = std::move(answer);
+    groups_.EndPart(part->group, after);
+  } else if (waiting.exchange) {
     waiting.exchange->answer = std::move(answer);
     turn_.Reply({std::get<RequestTag>(waiting.origin), {}, after, std::move(waiting.exchange)});
   } else {
-    AnswerTo(waiting.origin, api::EncodeAnswer(answer), after);
+    AnswerTo(waiting.origin, api::EncodeAnswer(answer), after, std::move(needs));
   }
-  requests_.erase(at);
 }
 
 void ClientService::RefuseTo(const Origin& origin, api::Status status, std::string why) {
   AnswerTo(origin, api::EncodeAnswer(api::Refused(status, std::move(why))));
 }
 
-void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) {
+void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after,
+                             local::NeededDots needs) {
   std::visit(Overloaded{
                  [&](RequestTag tag) { turn_.Reply(tag, std::move(answer), after); },
                  [&](const Peer& peer) {
-                   const local::Forwarded forwarded{peer.id, std::move(answer)};
-                   turn_.Send(peer.process, Pack(forwarded), after);
+                   local::Forwarded forwarded{peer.id, std::move(answer), std::move(needs)};
+                   peer.group == 0 ? turn_.Send(peer.process, Pack(forwarded), after)
+                                   : groups_.Answer(peer.group, std::move(forwarded), after);
+                 },
+                 [&](const GroupPart& part) {
+                   part.exchange->body = std::move(answer);
+                   groups_.EndPart(part.group, after);
                  },
                  [&](const BatchPlace& at) {
                    auto whole = batches_.Add(at.batch, at.place, std::move(answer), after);
@@ -676,6 +682,11 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) 
 void ClientService::Describe(Moment now, api::Report& report) const {
   report.Show({"requests_waiting"}, waiting());
   report.Gauge("requests_waiting", "Requests not answered yet.", waiting());
+  report.Counter("nearest_reads_total", "Nearest reads of merged data that this copy has answered.",
+                 nearest_.answered());
+  report.Counter("nearest_reads_passed_on_total",
+                 "Nearest reads of merged data that this node has passed on to a sequencer.",
+                 nearest_passed_on_);
   homes_.Describe(now, report);
   evictor_->Describe(report);
 }

@@ -6,7 +6,7 @@
 //
 // The executors are RowRequests and PagedRequests, which use quorums, and OrderedRequests. A
 // request to a home first passes HomeService, each of whose tries is admitted here or in the
-// home's region.
+// home's region. A nearest read leaves this way at its first step, if NearestReads can answer it.
 //
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
@@ -42,11 +42,14 @@
 #include "node/requests/machine_options.h"
 #include "node/requests/majority_waits.h"
 #include "node/requests/outcome_answer.h"
+#include "node/requests/own_writes.h"
 #include "node/requests/paged_requests.h"
 #include "node/requests/recent_ids.h"
 #include "node/requests/row_requests.h"
 #include "node/requests/sessions.h"
+#include "node/requests/step_groups.h"
 #include "node/requests/tickets.h"
+#include "node/transactions/nearest_reads.h"
 
 namespace meridian::node {
 
@@ -72,6 +75,8 @@ class ClientService final : public local::Part {
   // With an exchange, the answer may be left there.
   void Serve(Moment now, RequestTag tag, api::KeyCommand command,
              std::shared_ptr<api::Exchange> exchange);
+  // Requires an exchange whose parts are steps on merged data.
+  void ServeSteps(Moment now, RequestTag tag, const std::shared_ptr<api::Exchange>& whole);
   void ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand command);
   // The process ends: what peers forward from now on is for others.
   void Leave() {
@@ -84,9 +89,12 @@ class ClientService final : public local::Part {
   }
   // `left` is what is left of the sender's time.
   void OnForward(Moment now, ProcessId from, local::Forward forward, Duration left);
+  void OnForward(Moment now, ProcessId from, local::ForwardGroup group, Duration left);
   // Not done: one of the two has an older view of the ring.
   void RefuseForward(ProcessId from, const local::Forward& forward);
+  void RefuseForward(ProcessId from, const local::ForwardGroup& group);
   void OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded);
+  void OnForwarded(Moment now, ProcessId from, local::ForwardedGroup answers);
   void OnForwardRefused(Moment now, ProcessId from, const local::ForwardRefused& refused);
   // A peer says which incarnation it is; 0: none yet.
   void OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
@@ -100,6 +108,9 @@ class ClientService final : public local::Part {
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   HomeService& homes() { return homes_; }
   void FollowView(Moment now) override;
+  void OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) override {
+    nearest_.OnPrefetched(ids);
+  }
   // Answers what the coordinator has decided, and orders what follows from it.
   void Settle(Moment now);
   void Tick(Moment now) override;
@@ -114,16 +125,22 @@ class ClientService final : public local::Part {
   bool IsIdle() const { return waiting() == 0 && homes_.IsIdle(); }
 
  private:
-  // Where an answer goes: a client of this process, a node that forwarded, a batch, or the homes.
+  // Where an answer goes: a client of this process, a node that forwarded, a batch, a part of a
+  // connection's steps, or the homes.
   struct Peer {
     ProcessId process;
     std::uint64_t id;
+    std::uint64_t group;  // This is 0 if the request has come alone.
+  };
+  struct GroupPart {
+    std::uint64_t group;
+    api::Exchange* exchange;
   };
   struct BatchPlace {
     std::uint64_t batch;
     std::size_t place;
   };
-  using Origin = std::variant<RequestTag, Peer, BatchPlace, HomeOrigin>;
+  using Origin = std::variant<RequestTag, Peer, BatchPlace, GroupPart, HomeOrigin>;
 
   // What a majority of the regions must hold before a write at global_quorum is answered.
   struct GlobalWrite {
@@ -145,6 +162,9 @@ class ClientService final : public local::Part {
     std::unique_ptr<api::KeyCommand> spare{};
     std::shared_ptr<api::Exchange> exchange{};
     local::OrderTerms terms{};
+    std::optional<OwnWrites::Request> noted{};
+    local::NeededDots needs{};  // A peer has sent these with a nearest read.
+    NearestReads::Attempt nearest{};
   };
   // What needs more of another region than can be read of it row by row, until that is here.
   struct Delayed {
@@ -154,18 +174,38 @@ class ClientService final : public local::Part {
 
   std::optional<api::ClientAnswer> WhyNotServing() const;
   // `left` is of a request that was forwarded here.
-  void Admit(Moment now, Waiting waiting, api::KeyCommand command, std::optional<Duration> left);
+  void Admit(Moment now, Waiting&& waiting, api::KeyCommand&& command,
+             std::optional<Duration> left);
+  void Assign(Moment now, Waiting&& waiting, KeyRequest& request, std::optional<Duration> left);
+  static Instant BeginByOf(const api::KeyCommand& command);
+  // Refuses a request of a client or a peer that has switched to another node by now.
+  bool RefuseIfLate(Moment now, const Waiting& waiting);
+
+  // These are in client_service_peers.cc.
+  // Returns false after it has refused a request for another incarnation.
+  bool IsAddressee(ProcessId from, std::uint64_t id, std::uint64_t incarnation);
+  void TakeAcks(Moment now, ProcessId from, const std::vector<local::ReceiptAck>& acks);
+  void AdmitForwarded(Moment now, Peer origin, local::ForwardGroup::Step step, Duration left);
+
+  // These are in client_service_nearest.cc.
+  // Returns false if the request has to take the usual way, and has left both as they were.
+  bool TakeNearest(Moment now, Waiting& waiting, KeyRequest& request, std::optional<Duration> left);
+  bool MayReadOwnCopy(const Waiting& waiting, const KeyRequest& request) const;
+  void ResumeNearest(Moment now);
+  // The request has succeeded at this node. Returns what a peer is to be told with the answer.
+  local::NeededDots NoteSuccess(const Waiting& waiting);
+
   // Why the request's session cannot be kept, if so.
   std::optional<api::ClientAnswer> OpenSessionOf(Moment now, Waiting& waiting, KeyRequest& request);
   // By this node's coordinator.
-  void Run(Moment now, std::uint64_t id, KeyRequest request);
+  void Run(Moment now, std::uint64_t id, KeyRequest&& request);
   // Returns whether the disk holds writes back, and notes since when.
   bool FollowStall(Moment now);
-  void RunPaged(Moment now, std::uint64_t id, KeyRequest request);
+  void RunPaged(Moment now, std::uint64_t id, KeyRequest&& request);
   void LookAgain(Moment now);
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
-  void RunOrdered(Moment now, std::uint64_t id, KeyRequest request);
-  void Forward(Moment now, std::uint64_t id, KeyRequest request, Route route);
+  void RunOrdered(Moment now, std::uint64_t id, KeyRequest&& request);
+  void Forward(Moment now, std::uint64_t id, KeyRequest&& request, Route route);
   void EndOrdered(Moment now, local::BatchOutcome& outcome);
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
   void Retry(Moment now, Forwarder::Ended ended);
@@ -187,7 +227,10 @@ class ClientService final : public local::Part {
   void NoteWritten(std::uint64_t id, const crdt::Dot& dot);
   void AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after);
   void Finish(std::uint64_t id, api::ClientAnswer answer, BatchId after = {});
-  void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {});
+  void Tell(Waiting& waiting, api::ClientAnswer&& answer, BatchId after, local::NeededDots needs);
+  void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {},
+                local::NeededDots needs = {});
+  void CountUse(Moment now, const KeyRequest& request);
   void RefuseTo(const Origin& origin, api::Status status, std::string why);
 
   // Why a request from there is not admitted, whatever its key is.
@@ -221,6 +264,10 @@ class ClientService final : public local::Part {
   ChangeFeed changes_;
   MajorityWaits majorities_{ring_, turn_};
   Batches batches_;
+  StepGroups groups_{turn_};
+  OwnWrites own_writes_{coordinator_.replica()};
+  NearestReads nearest_{options_, coordinator_.replica()};
+  std::uint64_t nearest_passed_on_ = 0;
   HotKeys hot_keys_;
   bool is_settled_ = true;                     // else the next turn has more to settle
   std::map<std::uint64_t, Waiting> requests_;  // by ticket of the coordinator, and id of forward

@@ -56,7 +56,10 @@ void RequestMeter::End(Instant now, const Answer& answer) {
   const auto request = under_way_.find(answer.tag);
   if (request == under_way_.end()) return;
   const api::Status status = api::StatusOf(answer);
-  if (answer.after == BatchId{}) {
+  if (answer.after == BatchId{} && answer.exchange && !answer.exchange->parts.empty()) {
+    for (const auto& part : answer.exchange->parts)
+      Count(now, request->second, api::StatusOfPart(*part));
+  } else if (answer.after == BatchId{}) {
     Count(now, request->second, status);
   } else {
     const Instant due =

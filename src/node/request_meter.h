@@ -44,7 +44,7 @@ class RequestMeter final : public local::Part {
  public:
   // Of reads and writes only.
   void Begin(Instant now, RequestTag tag, std::string_view operation, RequestTerms terms = {});
-  // Answers to other requests are ignored.
+  // Answers to other requests are ignored. Steps that have come together count one by one.
   void End(Instant now, const Answer& answer);
 
   // Answers that waited for the disk leave.

@@ -284,6 +284,8 @@ bool RingNode::IsOfThisView(Moment now, const Message& message, const local::Rin
     return true;
   if (const auto* forward = std::get_if<local::Forward>(&decoded)) {
     clients_.RefuseForward(message.from, *forward);
+  } else if (const auto* group = std::get_if<local::ForwardGroup>(&decoded)) {
+    clients_.RefuseForward(message.from, *group);
   }
   return false;
 }
@@ -318,6 +320,12 @@ void RingNode::FollowLeftOut(Moment now) {
 
 void RingNode::Serve(Moment now, Request request) {
   now_ = now;
+  if (request.exchange && !request.exchange->parts.empty()) {
+    if (IsHeld()) return turn_.Reply(request.tag, api::EncodeAnswer(loading_.Refusal()));
+    const auto& first = std::get<api::KeyCommand>(request.exchange->parts[0]->command);
+    meter_.Begin(now.monotonic, request.tag, LabelOf(first), TermsOf(first));
+    return clients_.ServeSteps(now, request.tag, request.exchange);
+  }
   Result<api::Command> command = api::TakeCommand(request);
   if (!command) {
     const std::string why = "the request cannot be read: " + command.error().message;

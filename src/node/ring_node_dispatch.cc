@@ -69,6 +69,10 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](local::Forward& m) {
         if (const auto left = TimeLeft(from, m)) clients_.OnForward(now, from, std::move(m), *left);
       },
+      [=, this](local::ForwardGroup& m) {
+        if (const auto left = TimeLeft(from, m)) clients_.OnForward(now, from, std::move(m), *left);
+      },
+      [=, this](local::ForwardedGroup& m) { clients_.OnForwarded(now, from, std::move(m)); },
       [=, this](local::Forwarded& m) { clients_.OnForwarded(now, from, std::move(m)); },
       [=, this](const local::ForwardRefused& m) { clients_.OnForwardRefused(now, from, m); },
       [=, this](const local::HeldEverywhere& m) {
@@ -242,11 +246,14 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
     // The sender hears other messages of this node, and would go on waiting for the answer. One
     // that knows no incarnation would take the refusal for one of its view, and ask here again at
     // once.
-    const auto* const forward = std::get_if<local::Forward>(&message);
-    if (forward != nullptr && forward->incarnation != 0 &&
-        ring_.Supports(Capability::kStartingRefusals)) {
-      turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
-    }
+    const auto refuse = [&](const auto* forward) {
+      if (forward != nullptr && forward->incarnation != 0 &&
+          ring_.Supports(Capability::kStartingRefusals)) {
+        turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
+      }
+    };
+    refuse(std::get_if<local::Forward>(&message));
+    refuse(std::get_if<local::ForwardGroup>(&message));
     return;
   }
   const NodeId node{from.number};

@@ -48,8 +48,8 @@ void Call::FailWith(api::ClientAnswer failure) {
 }
 
 std::shared_ptr<api::Program> Call::LendWords(std::size_t of_followers) {
-  borrower = std::make_shared<api::Program>();
-  std::vector<std::vector<Bytes>>& commands = borrower->commands;
+  borrower = api::ProgramOf({});
+  std::vector<std::vector<Bytes>>& commands = borrower->units[0].commands;
   commands.reserve(1 + of_followers);
   commands.push_back(std::move(words));
   for (std::size_t i = 0; i < of_followers; ++i) commands.push_back(std::move(followers[i]->words));
@@ -58,14 +58,17 @@ std::shared_ptr<api::Program> Call::LendWords(std::size_t of_followers) {
 
 void Call::TakeWordsBack() {
   const std::shared_ptr<api::Program> program = std::move(borrower);
-  for (std::size_t i = 0; program && i < program->commands.size(); ++i) {
-    (i == 0 ? words : followers[i - 1]->words) = std::move(program->commands[i]);
+  if (!program) return;
+  std::vector<std::vector<Bytes>>& commands = program->units[0].commands;
+  for (std::size_t i = 0; i < commands.size(); ++i) {
+    (i == 0 ? words : followers[i - 1]->words) = std::move(commands[i]);
   }
 }
 
 Call Call::Inner(std::vector<Bytes> inner_words) const {
   const RedisCommand* const inner = FindCommand(inner_words.at(0));
   Call call{inner, std::move(inner_words), database, client, around, now, Reply(reply.resp())};
+  call.database.reads_nearest = false;
   call.number = number;
   call.answer_bytes_max = answer_bytes_max;
   return call;

@@ -77,10 +77,12 @@ struct Call {
 
   // For who runs it (redis/conversation).
   std::uint64_t number = 0;
-  std::vector<Bytes> lanes;                // that it has taken (redis/running_keys.h)
-  std::vector<Call*> followers;            // the next calls of its pipeline, which travel with it
-  bool goes_alone = false;                 // Its followers are run after it instead.
-  std::shared_ptr<api::Program> borrower;  // It has their words.
+  std::vector<Bytes> lanes;      // that it has taken (redis/running_keys.h)
+  std::vector<Call*> followers;  // Later calls of its pipeline share its step.
+  std::size_t follower_bytes = 0;
+  std::optional<std::uint16_t> shared_slot;  // Calls of this slot may follow it.
+  bool goes_alone = false;                   // Its followers are run after it instead.
+  std::shared_ptr<api::Program> borrower;    // It has their words.
   std::vector<api::Command> asked;
   Then then;
   struct Pending {

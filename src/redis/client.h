@@ -40,6 +40,7 @@ struct Database {
   std::uint64_t evict_above = 0;  // This is the size of its placement, if that is a cache.
   bool is_sharded = false;        // A node lists and counts only the keys of its own slots.
   bool syncs = true;              // Its writes are on disk when they are acknowledged.
+  bool reads_nearest = false;     // In a call, this is what holds for its client.
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.
@@ -76,6 +77,7 @@ struct Client {
   bool is_monitor = false;
   bool has_killed_itself = false;
   UserSession session;
+  std::optional<bool> reads_nearest;      // If it has not chosen, each database does.
   std::optional<unsigned> fewest_copies;  // This is the lowest quorum of any of its writes.
   std::optional<bool> are_writes_synced;  // This too has a value once it has written.
   Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be

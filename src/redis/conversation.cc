@@ -168,6 +168,10 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   call.words = std::move(command.words);
   if (!call.words.empty()) call.command = FindCommand(call.words[0]);
   if (client_.database < databases_.size()) call.database = databases_[client_.database];
+  // A transaction may rely on what is read after WATCH.
+  call.database.reads_nearest = client_.reads_nearest.value_or(call.database.reads_nearest) &&
+                                (call.database.is_home || !call.database.is_linearizable) &&
+                                !multi_.is_watching();
   if (const std::string objection = ObjectionTo(call, command); !objection.empty()) {
     call.reply.Error(objection);
     multi_.Spoil();
@@ -243,34 +247,45 @@ std::string Conversation::ObjectionTo(const Call& call, const RespParser::Comman
   return {};
 }
 
+// No step is made until all that can begin are known, so that one of its slot may still join it.
 bool Conversation::BeginNext(Moment now) {
-  if (begun_ == calls_.size()) return false;
-  Call& call = calls_[begun_];
-  if (!call.is_done) {
-    if (call.lanes.empty()) call.lanes = LanesOf(call);
-    if (!running_.Take(UseOf(call), call.lanes)) return false;
-    call.database.is_home ? GatherForHome(call) : GatherFollowers(call);
-    Begin(now, call);
+  const std::size_t before = begun_;
+  while (begun_ < calls_.size() && (calls_[begun_].is_done || Gather(calls_[begun_]))) ++begun_;
+  for (Call* const leader : leaders_) Begin(now, *leader);
+  leaders_.clear();
+  return begun_ != before;
+}
+
+bool Conversation::Gather(Call& call) {
+  if (!call.database.is_home) call.shared_slot = SharedSlotOf(call);
+  const auto leads_slot = [&](const Call* leader) {
+    return call.shared_slot && leader->shared_slot == call.shared_slot &&
+           leader->database.space == call.database.space;
+  };
+  if (!leaders_.empty() && leads_slot(leaders_.back())) return Follow(*leaders_.back(), call);
+  if (call.lanes.empty()) call.lanes = LanesOf(call);
+  if (!running_.Take(UseOf(call), call.lanes)) {
+    const auto leader = std::ranges::find_if(leaders_, leads_slot);
+    return leader != leaders_.end() && Follow(**leader, call);
   }
-  ++begun_;
+  if (call.database.is_home) GatherForHome(call);
+  leaders_.push_back(&call);
   return true;
 }
 
-void Conversation::GatherFollowers(Call& call) {
-  const std::optional<std::uint16_t> slot = SharedSlotOf(call);
-  std::size_t bytes = 0;
-  for (std::size_t i = begun_ + 1; slot && i < calls_.size(); ++i) {
-    Call& next = calls_[i];
-    bytes += BytesOfWords(next);
-    const bool fits = call.followers.size() < kFollowersMax && bytes <= kFollowersBytesMax;
-    // A step has one namespace, one protocol and the rights that its first command needs.
-    const bool suits = !next.is_done && next.database.space == call.database.space &&
-                       next.reply.resp() == call.reply.resp() &&
-                       (!around_.check || MayWrite(call) || next.command->use == Use::kReads);
-    if (!fits || !suits || SharedSlotOf(next) != slot) return;
-    call.followers.push_back(&next);
-    ++begun_;
-  }
+// A step has one namespace, one protocol and the rights that its first command needs.
+bool Conversation::MayShareStep(const Call& leader, const Call& call) const {
+  return call.database.space == leader.database.space && call.reply.resp() == leader.reply.resp() &&
+         (!around_.check || MayWrite(leader) || call.command->use == Use::kReads);
+}
+
+bool Conversation::Follow(Call& leader, Call& call) const {
+  const std::size_t bytes = leader.follower_bytes + BytesOfWords(call);
+  const bool fits = leader.followers.size() < kFollowersMax && bytes <= kFollowersBytesMax;
+  if (!fits || !MayShareStep(leader, call)) return false;
+  leader.follower_bytes = bytes;
+  leader.followers.push_back(&call);
+  return true;
 }
 
 // Calls that are done already, such as MULTI and what it has queued, do not part the others.
@@ -279,10 +294,7 @@ void Conversation::GatherForHome(Call& call) {
   for (std::size_t i = begun_ + 1; i < calls_.size(); ++i) {
     Call& next = calls_[i];
     if (next.is_done) continue;
-    const bool suits = next.database.space == call.database.space &&
-                       next.reply.resp() == call.reply.resp() &&
-                       (!around_.check || MayWrite(call) || next.command->use == Use::kReads);
-    if (!suits || !JoinsHomeStep(next)) return;
+    if (!MayShareStep(call, next) || !JoinsHomeStep(next)) return;
     call.followers.push_back(&next);
     begun_ = i;
   }

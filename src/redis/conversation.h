@@ -15,6 +15,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -125,9 +126,13 @@ class Conversation {
   void GoOn(Moment now);
   bool ReadCommand(Moment now);
   bool BeginNext(Moment now);
-  // These two add the calls behind the next one that can share its step, and count them as begun.
-  void GatherFollowers(Call& call);
+  // Returns false if the call has to wait for an earlier one.
+  bool Gather(Call& call);
+  // Returns false if the call cannot share the leader's step.
+  bool Follow(Call& leader, Call& call) const;
+  // Adds the calls behind the next one that can share its step, and counts them as begun.
   void GatherForHome(Call& call);
+  bool MayShareStep(const Call& leader, const Call& call) const;
   bool MayWrite(const Call& call) const;
   void Begin(Moment now, Call& call);
   // Whether there was something to be written.
@@ -151,6 +156,9 @@ class Conversation {
   // Returns false if it cannot be asked again.
   bool BeginAgain(Call& call);
   Request Send(Call& call, std::size_t place);
+  // These two let a standby answer only once it has the connection's writes to its home.
+  void NoteLogEnd(const Call& call, std::size_t place);
+  void RequireLogEnd(const Call& call, api::Transact& step) const;
   void LeaveWindow(Call::Pending& pending, api::Status status);
   // Returns false if the answer does not count, and the request has to be sent again.
   bool Judge(Call& call, std::size_t place);
@@ -172,6 +180,7 @@ class Conversation {
   std::deque<Call> calls_;        // not replied to yet, in order
   std::uint64_t first_call_ = 0;  // the number of calls_.front()
   std::size_t begun_ = 0;         // so many of calls_, from the front
+  std::vector<Call*> leaders_;    // BeginNext gathers these before it begins them.
   std::deque<Place> requests_;    // These wait to be sent, in the order of their calls.
   ReplyRoom room_;
   WriteBackoff backoff_;
@@ -185,6 +194,8 @@ class Conversation {
   std::vector<std::pair<std::uint64_t, std::uint64_t>> owed_;  // Each says where its reply ends.
   std::size_t waiting_bytes_ = 0;  // of answers, and of replies that wait for earlier ones
   std::size_t word_bytes_ = 0;     // of calls that are not done, and of their requests
+  // The log of each home ended there after the last write. It is empty if the home has not told.
+  std::map<std::uint16_t, Bytes> log_ends_;
   bool ends_ = false;
   bool has_missed_ = false;
   std::uint64_t commands_ = 0;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/admin_event.h"
+#include "api/home_program.h"
 #include "api/perhaps_done.h"
 #include "api/program.h"
 #include "api/write_stall.h"
@@ -178,6 +179,7 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
     pending.has_room = steps_without_room_ == 0;
     steps_without_room_ -= pending.has_room ? 0 : 1;
     step->room = pending.has_room ? pending.reserved.room : 0;
+    if (call.database.is_home && api::IsNearestRead(*step)) RequireLogEnd(call, *step);
   }
   if (UsesWindow(call, place)) {
     pending.sent_at = last_event_at_;
@@ -211,6 +213,7 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
     answer = std::move(*decoded);
     is_read = true;
     client_.session.OnAnswer(call.session, answer.session);
+    if (call.database.is_home) NoteLogEnd(call, place);
     if (BacksOff(call, place) || (call.pending[place].has_room && !Judge(call, place))) {
       return Queue({number, place});
     }
@@ -224,6 +227,21 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
   }
   NoteOutcome(call, place, is_read);
   OnAnswered(call);
+}
+
+void Conversation::NoteLogEnd(const Call& call, std::size_t place) {
+  const auto known = log_ends_.find(call.database.placement);
+  const bool is_unknown = known != log_ends_.end() && known->second.empty();
+  if (!call.pending[place].writes && !is_unknown) return;
+  api::HomeNote note = api::HomeNoteIn(call.answers[place]);
+  if (note.home != RegionId{}) log_ends_[call.database.placement] = std::move(note.log_end);
+}
+
+void Conversation::RequireLogEnd(const Call& call, api::Transact& step) const {
+  const auto known = log_ends_.find(call.database.placement);
+  if (known == log_ends_.end()) return;
+  step.ticket.needs = known->second;
+  if (known->second.empty()) step.options.level = api::Level::kLocalQuorum;
 }
 
 void Conversation::LeaveWindow(Call::Pending& pending, api::Status status) {

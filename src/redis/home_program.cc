@@ -29,7 +29,7 @@ std::size_t BytesOfUnitResult(const api::HomeUnitResult& result) {
 
 class HomeRun {
  public:
-  HomeRun(const api::Transact& step, const api::HomeProgram& program, Moment now, CpuClock clock,
+  HomeRun(const api::Transact& step, const api::Program& program, Moment now, CpuClock clock,
           types::HomeSlot& slot)
       : step_(step), program_(program), now_(now), clock_(clock), slot_(slot) {}
 
@@ -58,13 +58,13 @@ class HomeRun {
   bool IsFirst() const { return result_.units.empty(); }
 
   void RunUnits() {
-    for (const api::HomeUnit& unit : program_.units) {
+    for (const api::Unit& unit : program_.units) {
       if (slot_.rows().IsFull() || slot_.spent() >= kTimeOfAFullRequest || !RunUnit(unit)) return;
     }
   }
 
   // Returns whether the next unit may follow.
-  bool RunUnit(const api::HomeUnit& unit) {
+  bool RunUnit(const api::Unit& unit) {
     const bool is_single =
         !unit.is_transaction && !unit.commands.empty() && !unit.commands[0].empty();
     const RedisCommand* const single = is_single ? FindCommand(unit.commands[0][0]) : nullptr;
@@ -123,7 +123,7 @@ class HomeRun {
   }
 
   // A script is named by its beginning.
-  void NoteWrites(const api::HomeUnit& unit) {
+  void NoteWrites(const api::Unit& unit) {
     std::vector<std::vector<Bytes>>& writes = slot_.effects().writes;
     if (unit.is_transaction) writes.push_back({"MULTI"});
     for (const std::vector<Bytes>& words : unit.commands) {
@@ -142,7 +142,7 @@ class HomeRun {
     return place < program_.names.size() ? ByteView(program_.names[place]) : ByteView();
   }
 
-  api::HomeUnitResult RunCommands(const api::HomeUnit& unit, ProgramRun& run) {
+  api::HomeUnitResult RunCommands(const api::Unit& unit, ProgramRun& run) {
     api::HomeUnitResult result;
     for (std::size_t i = 0; i < unit.watched.size(); ++i) {
       types::HomeKey& key = slot_.Open(unit.watched[i]);
@@ -185,7 +185,7 @@ class HomeRun {
   }
 
   // A later unit may have failed only for what the earlier ones have used up, so it is sent again.
-  bool Refuse(const api::HomeUnit& unit, ByteView error) {
+  bool Refuse(const api::Unit& unit, ByteView error) {
     slot_.Rollback();
     if (!IsFirst()) return false;
     Reply reply;
@@ -275,7 +275,7 @@ class HomeRun {
   }
 
   const api::Transact& step_;
-  const api::HomeProgram& program_;
+  const api::Program& program_;
   const Moment now_;
   const CpuClock clock_;
   types::HomeSlot& slot_;
@@ -303,10 +303,11 @@ api::ClientAnswer AnswerOfReceipt(const api::HomeTicket& ticket, HomeReceipt rec
 // A request that changes nothing leaves a receipt too, or a late copy of it could still run.
 api::ClientAnswer RunHomeProgram(const api::Transact& step, Moment now, CpuClock clock,
                                  types::HomeSlot& slot) {
-  const Result<api::HomeProgram> program = Decode<api::HomeProgram>(step.program);
-  if (!program) return api::Refused(api::Status::kBadRequest, "the request to the home is damaged");
-  HomeRun run(step, *program, now, clock, slot);
-  if (!step.writes || program->task >= api::HomeTask::kSweep)
+  const Result<Program> sent = step.commands ? Program{} : Decode<Program>(step.program);
+  if (!sent) return api::Refused(api::Status::kBadRequest, "the request to the home is damaged");
+  const Program& program = step.commands ? *step.commands : *sent;
+  HomeRun run(step, program, now, clock, slot);
+  if (!step.writes || program.task >= api::HomeTask::kSweep)
     return api::HomeAnswerOf(run.Run(), {});
 
   const api::HomeTicket& ticket = step.ticket;

@@ -36,6 +36,7 @@ class Multi {
   // A command was refused: between MULTI and EXEC, all are.
   void Spoil() { is_spoiled_ = is_open_; }
   std::size_t bytes() const { return queued_.bytes; }
+  bool is_watching() const { return !queued_.watched.empty(); }
   // Returns nothing outside of a transaction.
   std::optional<std::size_t> queued_commands() const {
     return is_open_ ? std::optional(queued_.commands.size()) : std::nullopt;

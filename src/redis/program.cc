@@ -40,22 +40,20 @@ bool HasFirstReads(types::OrderedSlot& slot, const RedisCommand* command, Words 
   return has_all;
 }
 
-ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun& run) {
+ProgramResult RunUnit(const Unit& unit, bool is_resp3, std::uint64_t room, ProgramRun& run) {
   types::OrderedSlot& slot = run.slot;
   ProgramResult result;
-  if (program.space.size() > kSpaceBytesMax) return result;
-  for (const Bytes& key : program.watched) result.digests.push_back(slot.DigestOf(key));
-  if (result.digests != program.digests) {
+  for (const Bytes& key : unit.watched) result.digests.push_back(slot.DigestOf(key));
+  if (result.digests != unit.digests) {
     slot.Abort();
     return result;
   }
   // An empty result would say that the program was not understood.
-  if (room != 0 && program.commands.empty() && program.watched.empty()) return {.wanted_room = 0};
-  run.may_publish = program.may_publish;
-  const Resp resp = program.is_resp3 ? Resp::k3 : Resp::k2;
+  if (room != 0 && unit.commands.empty() && unit.watched.empty()) return {.wanted_room = 0};
+  const Resp resp = is_resp3 ? Resp::k3 : Resp::k2;
   const Bytes no_name;
   std::size_t replied = 0;
-  for (const std::vector<Bytes>& given : program.commands) {
+  for (const std::vector<Bytes>& given : unit.commands) {
     const Words words = given.empty() ? Words(&no_name, 1) : Words(given);
     const RedisCommand* const command = FindCommand(words[0]);
     if (!HasFirstReads(slot, command, words)) continue;
@@ -71,12 +69,12 @@ ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun&
     return {.wanted_room = replied};
   }
   // It has only read, so it does not wait at global_quorum. An empty step is there to wait.
-  if (!run.has_run_write && !program.commands.empty()) slot.Abort();
+  if (!run.has_run_write && !unit.commands.empty()) slot.Abort();
   if (run.refusal.empty()) return result;
   slot.Abort();
   Reply refused;
   refused.Error(run.refusal);
-  result.replies.assign(program.commands.size(), refused.bytes());
+  result.replies.assign(unit.commands.size(), refused.bytes());
   result.messages.clear();
   return result;
 }
@@ -142,39 +140,48 @@ Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp 
 api::Interpreter ProgramInterpreter(CpuClock clock) {
   return [clock](const api::Transact& step, Moment now, types::OrderedSlot& slot) {
     if (slot.home() != nullptr) return RunHomeProgram(step, now, clock, *slot.home());
-    ProgramRun run{slot, now, clock};
-    if (step.commands)
-      return api::ClientAnswer{.result = RunProgram(*step.commands, step.room, run)};
-    const Result<Program> sent = Decode<Program>(step.program);
-    return api::ClientAnswer{.result = sent ? RunProgram(*sent, sent->room, run) : ProgramResult{}};
+    if (step.unit != nullptr) {
+      ProgramRun run{slot, now, clock, step.commands->may_use_all};
+      return api::ClientAnswer{.result =
+                                   RunUnit(*step.unit, step.commands->is_resp3, step.room, run)};
+    }
+    const std::optional<api::SlotProgram> sent = api::DecodeSlotProgram(step.program);
+    if (!sent || sent->space.size() > kSpaceBytesMax)
+      return api::ClientAnswer{.result = ProgramResult{}};
+    ProgramRun run{slot, now, clock, sent->may_publish};
+    return api::ClientAnswer{.result = RunUnit(sent->unit, sent->is_resp3, sent->room, run)};
   };
 }
 
 // The step names its lowest key first, and then the others in their order.
-api::Transact TransactOf(std::shared_ptr<const Program> program) {
+api::Transact TransactOf(const std::string& space, std::shared_ptr<const Program> program,
+                         std::size_t place) {
+  const Unit& unit = program->units[place];
   std::optional<ByteView> lowest;
   std::vector<ByteView> others;
   const auto add = [&](ByteView key) {
     if (lowest && key != lowest) others.push_back(std::max(key, *lowest));
     lowest = std::min(key, lowest.value_or(key));
   };
-  std::ranges::for_each(program->watched, add);
+  std::ranges::for_each(unit.watched, add);
   bool writes = false;
-  for (const std::vector<Bytes>& words : program->commands) {
+  for (const std::vector<Bytes>& words : unit.commands) {
     const RedisCommand& command = *FindCommand(words[0]);
     ForEachKey(command, words, add);
     writes |= command.use == Use::kWrites;
   }
   others = types::Distinct(std::move(others));
   others.resize(std::min<std::size_t>(others.size(), api::kPageMax));  // They are only a hint.
-  api::OnKey first{program->space, Bytes(lowest.value_or("script"))};  // it has to run somewhere
-  first.options.timeout_ms = api::kStepTimeoutMs;
-  return {std::move(first), {others.begin(), others.end()}, {}, writes, std::move(program)};
+  // A script without keys has to run somewhere.
+  api::Transact step{
+      {space, Bytes(lowest.value_or("script"))}, {others.begin(), others.end()}, {}, writes};
+  step.options.timeout_ms = api::kStepTimeoutMs;
+  step.Carry(std::move(program), place);
+  return step;
 }
 
-api::Transact TransactOf(const std::string& space, Program program) {
-  program.space = space;
-  return TransactOf(std::make_shared<Program>(std::move(program)));
+api::Transact TransactOf(const std::string& space, Unit unit) {
+  return TransactOf(space, api::ProgramOf(std::move(unit)), 0);
 }
 
 api::ClientAnswer DamagedResult() {

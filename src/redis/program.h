@@ -15,6 +15,7 @@ namespace meridian::redis {
 using api::Program;
 using api::ProgramResult;
 using api::ResultIn;
+using api::Unit;
 
 struct RedisCommand;
 
@@ -45,9 +46,10 @@ Bytes HoldMessage(ProgramRun& run, const RedisCommand& command, Words words);
 // Returns the error for what has spoiled a run of this command.
 std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& command);
 
-// Requires commands to which nothing is objected.
-api::Transact TransactOf(std::shared_ptr<const Program> program);
-api::Transact TransactOf(const std::string& space, Program program);
+// Returns the step of the unit at that place. Requires commands to which nothing is objected.
+api::Transact TransactOf(const std::string& space, std::shared_ptr<const Program> program,
+                         std::size_t place);
+api::Transact TransactOf(const std::string& space, Unit unit);
 // The failure to report when a result is not what the program must have returned.
 api::ClientAnswer DamagedResult();
 

@@ -12,6 +12,7 @@
 #include "sim/homes/failover_plan.h"
 #include "sim/homes/home_census.h"
 #include "sim/homes/home_trial.h"
+#include "sim/nearest_workload.h"
 #include "sim/world/sim_topology.h"
 #include "wan/messages/messages.h"
 
@@ -35,6 +36,7 @@ ClusterOptions DrawClusterWithStandbys(Random& random, const RunOptions& run) {
   AddHome(options.topology, {static_cast<std::uint16_t>(random.Between(1, members))});
   AddStandbys(options.topology, members,
               random.OneIn(4) ? topology::Survives::kNode : topology::Survives::kRegion);
+  if (ReadsNearest(run)) options.plant = run.plant;
   if (run.cold.value_or(random.OneIn(4))) DrawColdCaches(random.Fork(), options);
   return options;
 }
@@ -78,7 +80,8 @@ class FailoverRun {
         faults_(cluster_, fault_options_, random_.Fork()),
         members_(cluster_, member_changes_, random_.Fork()),
         failovers_(cluster_, takes_disks_, random_.Fork()),
-        home_(cluster_, random_.Fork()) {
+        home_(cluster_, random_.Fork()),
+        nearest_(cluster_, violations_, Random(HashOf("nearest", seed))) {
     if (options.plant == Plant::kTearEntries) cluster_.network().SetRewrite(WithTornEntries);
   }
 
@@ -89,17 +92,20 @@ class FailoverRun {
     faults_.Start();
     members_.Start();
     failovers_.Start();
-    home_.Start(!fault_options_.clock_steps.is_on());
+    const bool reads_nearest = ReadsNearest(options_);
+    reads_nearest ? nearest_.Start() : home_.Start(!fault_options_.clock_steps.is_on());
     cluster_.RunFor(options_.storm * 3 / 2);
+    nearest_.Stop();
     home_.Stop();
     members_.Stop();
     failovers_.Stop();
     faults_.Heal();
     RunReport report{seed, Describe()};
-    if (AwaitRest(report.figures)) home_.Judge(violations_);
+    if (AwaitRest(report.figures)) reads_nearest ? nearest_.Judge() : home_.Judge(violations_);
     CheckCopiesArePrivate();
     report.violations = violations_.list();
     report.trace_hash = trace_.hash();
+    report.figures.operations = report.figures.acknowledged = nearest_.judged();
     report.figures.home = home_.coverage();
     report.figures.messages = cluster_.network_counters().sent;
     report.figures.crashes = faults_.crashes();
@@ -158,9 +164,15 @@ class FailoverRun {
   MemberPlan members_;
   FailoverPlan failovers_;
   HomeTrial home_;
+  NearestWorkload nearest_;
 };
 
 }  // namespace
+
+bool ReadsNearest(const RunOptions& options) {
+  return options.nearest || options.plant == Plant::kNeedNoDots ||
+         options.plant == Plant::kNeedNoEntries || options.plant == Plant::kFreshStandbys;
+}
 
 RunReport RunFailovers(std::uint64_t seed, const RunOptions& options) {
   return FailoverRun(seed, options).Go(seed);

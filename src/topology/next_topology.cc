@@ -176,6 +176,7 @@ Topology WithoutFormat3(Topology topology) {
   }
   for (Namespace& space : topology.namespaces) {
     space.write_level = WriteLevel::kLocalQuorum;
+    space.read_level = ReadLevel::kLocalQuorum;
     space.file_id = {};
     space.database.reset();
     space.linearizable = false;

@@ -117,6 +117,10 @@ bool Topology::HasCaches() const {
   return std::ranges::any_of(placements, &Placement::IsCache);
 }
 
+bool Topology::HasReadLevels() const {
+  return std::ranges::count(namespaces, ReadLevel::kOne, &Namespace::read_level) != 0;
+}
+
 bool Topology::HasLinkSettings() const {
   return !links.empty() || std::ranges::any_of(regions, [](const Region& region) {
     return region.filled_from != RegionId{};

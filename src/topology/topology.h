@@ -177,6 +177,7 @@ struct Placement {
 using Policy = crdt::Policy;
 enum class Durability : std::uint8_t { kSync, kOs };
 enum class WriteLevel : std::uint8_t { kLocalQuorum, kGlobalQuorum };
+enum class ReadLevel : std::uint8_t { kLocalQuorum, kOne };
 
 struct Namespace {
   NamespaceId id;
@@ -195,6 +196,7 @@ struct Namespace {
   bool linearizable = false;  // Redis commands are refused where they cannot be put in order.
   bool allow_flush = false;   // FLUSHDB may delete all of its keys.
   std::string keyspace_events = {};  // These are the letters of Redis' notify-keyspace-events.
+  ReadLevel read_level = ReadLevel::kLocalQuorum;  // This is the default of its Redis clients.
 
   bool UsesFormat3() const {
     return write_level != WriteLevel::kLocalQuorum || file_id != NamespaceId{} ||
@@ -299,10 +301,13 @@ struct Topology {
   // Whether release 0.3 could not read it.
   bool UsesFormat4() const;
   // Whether it has fields that came with release 0.5.
-  bool UsesFormat5() const { return HasLinkSettings() || HasCaches() || HasDiscovery(); }
+  bool UsesFormat5() const {
+    return HasLinkSettings() || HasCaches() || HasDiscovery() || HasReadLevels();
+  }
   bool HasLinkSettings() const;
   bool HasCaches() const;
   bool HasDiscovery() const;  // Whether it has a sentinel port, or is sharded.
+  bool HasReadLevels() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -311,22 +316,32 @@ struct Topology {
     constexpr unsigned kOfLinks = 1U << 9;
     constexpr unsigned kOfCaches = 1U << 10;
     constexpr unsigned kOfDiscovery = 1U << 11;
+    constexpr unsigned kOfReadLevels = 1U << 12;
     unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) +
                     (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U) +
-                    (HasDiscovery() ? kOfDiscovery : 0U);
+                    (HasDiscovery() ? kOfDiscovery : 0U) + (HasReadLevels() ? kOfReadLevels : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfDiscovery, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfReadLevels, "too many partitions");
     if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
     if ((bits & kOfLinks) != 0) SerializeLinks(archive);
     if ((bits & kOfCaches) != 0) SerializeCaches(archive);
     if ((bits & kOfDiscovery) != 0) SerializeDiscovery(archive);
+    if ((bits & kOfReadLevels) != 0) SerializeReadLevels(archive);
   }
 
  private:
+  template <class Archive>
+  void SerializeReadLevels(Archive& archive) {
+    for (Namespace& space : namespaces) {
+      archive(space.read_level);
+      codec::Require(space.read_level <= ReadLevel::kOne, "unknown read level");
+    }
+    codec::Require(HasReadLevels(), "a mark without fields");
+  }
   template <class Archive>
   void SerializeCaches(Archive& archive) {
     for (Placement& placement : placements) archive(placement.evict_above);

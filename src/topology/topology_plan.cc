@@ -311,6 +311,13 @@ void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& pl
                            (is.linearizable ? " is linearizable from now on"
                                             : " is no longer linearizable during failures"));
   }
+  if (was.read_level != is.read_level) {
+    plan.changes.push_back(
+        "namespace " + is.name +
+        (is.read_level == ReadLevel::kOne
+             ? " lets Redis clients read the nearest copy, which may be stale"
+             : " lets Redis clients read in order, unless they choose otherwise"));
+  }
   if (was.write_level == is.write_level) return;
   const bool is_global = is.write_level == WriteLevel::kGlobalQuorum;
   plan.changes.push_back("namespace " + is.name + " writes at " +

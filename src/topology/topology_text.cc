@@ -368,6 +368,7 @@ class Reader {
     space.changes_s = map.Seconds("changes");
     space.write_level =
         static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
+    space.read_level = static_cast<ReadLevel>(map.Choice("read_level", {"local_quorum", "one"}, 0));
     space.linearizable = map.Choice("linearizable", {"false", "true"}, is_in_home ? 1 : 0) == 1;
     ReadSettingsOfHome(map, is_in_home ? &*found : nullptr, space);
     if (found != topology_.placements.end()) CheckSpaceOfCache(map, *found, space);

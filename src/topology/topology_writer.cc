@@ -144,6 +144,7 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.grow_only ? ", grow_only: true" : "") +
          (space.changes_s == 0 ? "" : ", changes: " + std::to_string(space.changes_s) + "s") +
          (space.write_level == WriteLevel::kGlobalQuorum ? ", write_level: global_quorum" : "") +
+         (space.read_level == ReadLevel::kOne ? ", read_level: one" : "") +
          (space.linearizable ? ", linearizable: true" : "") +
          (space.allow_flush ? ", allow_flush: true" : "") +
          (space.keyspace_events.empty()

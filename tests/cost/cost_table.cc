@@ -32,6 +32,7 @@ Cases GeneralCommands() {
       {kConstant, "COMMAND COUNT"},
       {kConstant, "CONFIG GET maxmemory"},
       {kConstant, "ECHO a;PING;TIME;HELLO 3;SELECT 1;RESET;READONLY;READWRITE;QUIT"},
+      {kConstant, "MERIDIAN.READS nearest"},
       {kConstant, "MERIDIAN.SESSION new"},
       {kLinear, "SUBSCRIBE< c#>;UNSUBSCRIBE"},
       {kLinear, "PSUBSCRIBE< c#*>;PUNSUBSCRIBE"},

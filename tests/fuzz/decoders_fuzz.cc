@@ -250,6 +250,13 @@ std::vector<local::RingMessage> RingMessages() {
           local::Trimmed{7, {seen}}};
 }
 
+std::vector<local::RingMessage> GroupMessages() {
+  const crdt::SeenVector seen = SeenVectors()[1];
+  return {local::ForwardGroup{9, 300, {1000, 500}, {}, {{7, "request", 5, {}, {}, {seen}}}},
+          local::ForwardedGroup{9, {{{7, "answer", {seen}}}}},
+          local::Forwarded{7, "answer", {seen}}};
+}
+
 std::vector<local::RingMessage> RefillMessages() {
   const crdt::SeenVector seen = SeenVectors()[1];
   return {
@@ -363,6 +370,8 @@ std::vector<Target> Targets() {
       Canonical("DecodeCommand", api::DecodeCommand, api::EncodeCommand, Commands()),
       Of("DecodeAnswer", api::DecodeAnswer, api::EncodeAnswer, Answers()),
       Canonical("UnpackRingMessage", local::UnpackRingMessage, local::Pack, RingMessages()),
+      Canonical("UnpackRingMessage of groups", local::UnpackRingMessage, local::Pack,
+                GroupMessages()),
       Canonical("UnpackRingMessage of views", local::UnpackRingMessage, local::Pack,
                 ViewMessages()),
       Canonical("UnpackRingMessage of copies", local::UnpackRingMessage, local::Pack,

@@ -112,6 +112,19 @@ class ColdStorageTest : public testing::Test {
   std::uint64_t batches_ = 0;
 };
 
+TEST_F(ColdStorageTest, ARowThatWasReadAheadNeedsNoCacheAndFollowsLaterWrites) {
+  for (int round = 0; round < 100; ++round) ASSERT_TRUE(disk_->Apply(DrawBatch()));
+  Open();
+  std::vector<Bytes> keys;
+  for (const auto& [key, value] : model_) {
+    if (keys.size() < 500) keys.push_back(key);
+  }
+  for (const Bytes& key : keys) ASSERT_TRUE(disk_->GetAhead(Column::kData, key));
+  ASSERT_TRUE(disk_->Apply({{++batches_}, {{Column::kData, keys[0], model_[keys[0]] = "new"}}}));
+  disk_->ResizeCache(0);
+  for (const Bytes& key : keys) EXPECT_TRUE(CheckGet(*disk_, key)) << key;
+}
+
 TEST_F(ColdStorageTest, AReadThatMustNotWaitIsRightOrSaysThatItMissed) {
   Prefetcher prefetcher(
       *disk_, [](std::uint64_t) {}, 4);

@@ -65,9 +65,8 @@ class EmptyNode {
   }
   // The tests send only GET, and MGET for keys of different slots.
   static api::ClientAnswer NullsFor(const api::Transact& step) {
-    const api::Program& program = *step.commands;
     api::ProgramResult result;
-    for (const std::vector<Bytes>& words : program.commands)
+    for (const std::vector<Bytes>& words : step.unit->commands)
       result.replies.emplace_back(words[0] == "MGET" ? "*1\r\n$-1\r\n" : "$-1\r\n");
     return {.result = result};
   }
@@ -84,10 +83,13 @@ class EmptyNode {
     api::ClientAnswer nothing;
     nothing.status = api::Status::kNotFound;
     if (const auto* step = test::FindAs<api::Transact>(command)) nothing = NullsFor(*step);
-    auto answer = [=] { answered(api::EncodeAnswer(nothing)); };
+    for (const std::shared_ptr<api::Exchange>& part : request->parts)
+      part->answer = NullsFor(*test::FindAs<api::Transact>(part->command));
+    const Bytes body = request->parts.empty() ? api::EncodeAnswer(nothing) : Bytes();
+    auto answer = [=] { answered(body); };
     if (!hold_) return answer();  // within the call, as a driver that refuses
     waiting_.push_back(answer);
-    ++held_;
+    held_ += std::max<std::size_t>(request->parts.size(), 1);
   }
 
   boost::asio::io_context context_;

@@ -68,7 +68,7 @@ const std::set<Bytes> kCommandsWithoutARule = {
     "hello", "info", "meridian.session", "multi", "ping", "psubscribe", "publish", "pubsub",
     "punsubscribe", "quit", "readonly", "readwrite", "reset", "role", "script", "select",
     "sentinel", "spublish", "ssubscribe", "subscribe", "sunsubscribe", "time", "unsubscribe",
-    "unwatch", "monitor", "slowlog"};
+    "unwatch", "monitor", "slowlog", "meridian.reads"};
 // clang-format on
 
 std::vector<RedisWords> CommandsOfLine(const Bytes& line, std::size_t number) {

@@ -52,6 +52,7 @@ void Describe(const std::string& file, const topology::Topology& topology) {
       where += ", evicts above " + topology::CacheSizeText(placement->evict_above);
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
+    if (space.read_level == topology::ReadLevel::kOne) where += "; nearest reads";
     if (space.linearizable) where += "; linearizable";
     if (space.allow_flush) where += "; allows FLUSHDB";
     if (!space.keyspace_events.empty()) where += "; notifies " + space.keyspace_events;

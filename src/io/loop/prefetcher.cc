@@ -45,7 +45,8 @@ void Prefetcher::Run() {
     if (job->begun < reads.size()) queue_.push_back(job);
     lock.unlock();
     // The machine meets an error itself, when it has given up on the cache.
-    [[maybe_unused]] const Result<Done> skimmed = Skim(disk_, read);
+    [[maybe_unused]] const Result<Done> skimmed =
+        read.rows_max == 0 ? disk_.GetAhead(read.column, read.from) : Skim(disk_, read);
     lock.lock();
     --unfinished_reads_;
     if (++job->ended < reads.size()) continue;

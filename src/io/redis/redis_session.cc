@@ -210,18 +210,35 @@ void RedisSession::Ask() {
                                        kRequestsLeast, Conversation::kRequestsMax);
   for (auto requests = conversation_.TakeRequests(share); !requests.empty();
        requests = conversation_.TakeRequests(share)) {
-    for (Conversation::Request& request : requests) {
-      if (IsForHome(request.exchange->command)) {
-        AskHome(std::move(request));
-        continue;
-      }
-      loop_->serve(std::move(request.exchange), [weak = weak_from_this(), call = request.call,
-                                                 place = request.place](const Bytes& answer) {
-        if (const auto self = weak.lock()) self->OnAnswer(call, place, answer);
-      });
+    if (requests.size() == 1) {
+      AskAlone(std::move(requests[0]));
+      continue;
+    }
+    for (auto& group : meridian::redis::GroupRequests(std::move(requests))) {
+      group.requests.size() == 1 ? AskAlone(std::move(group.requests[0]))
+                                 : AskTogether(std::move(group));
     }
   }
   is_asking_ = false;
+}
+
+void RedisSession::AskAlone(Conversation::Request request) {
+  if (IsForHome(request.exchange->command)) return AskHome(std::move(request));
+  loop_->serve(std::move(request.exchange), [weak = weak_from_this(), call = request.call,
+                                             place = request.place](const Bytes& answer) {
+    if (const auto self = weak.lock()) self->OnAnswer(call, place, answer);
+  });
+}
+
+void RedisSession::AskTogether(meridian::redis::RequestGroup group) {
+  std::shared_ptr<api::Exchange> exchange = std::move(group.exchange);
+  loop_->serve(std::move(exchange),
+               [weak = weak_from_this(), group = std::move(group)](const Bytes& body) {
+                 const auto self = weak.lock();
+                 if (!self || self->is_closed_) return;
+                 AnswerGroup(self->conversation_, Now(), group, body);
+                 self->GoOnSoon();
+               });
 }
 
 void RedisSession::AskHome(Conversation::Request request) {

@@ -31,6 +31,7 @@
 #include "io/security/server_access.h"
 #include "io/tcp/sessions.h"
 #include "redis/conversation.h"
+#include "redis/request_groups.h"
 #include "redis/subscriptions.h"
 
 namespace meridian::io::redis {
@@ -197,6 +198,8 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void GoOnSoon();
   void GoOn();
   void Ask();
+  void AskAlone(Conversation::Request request);
+  void AskTogether(meridian::redis::RequestGroup group);
   void AskHome(Conversation::Request request);
   void Write();
   // Requires that no reply is being written.

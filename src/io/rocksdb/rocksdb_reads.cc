@@ -62,9 +62,19 @@ Result<std::vector<std::optional<Bytes>>> RocksdbStorage::MultiGet(
   return found;
 }
 
+Result<Done> RocksdbStorage::GetAhead(Column column, ByteView key) const {
+  if (column != Column::kData) return Storage::GetAhead(column, key);
+  const std::uint64_t ticket = fetched_.Expect(key);
+  Result<std::optional<Bytes>> value = Get(column, key);
+  if (!value) return value.failure();
+  fetched_.Put(key, ticket, *std::move(value));
+  return Done{};
+}
+
 // RocksDB 7.8.3 reports a key whose table is not open as found, with an empty value. So an empty
 // value counts as a miss. Nothing that is looked up by its key has one.
 bool RocksdbStorage::GetCached(Column column, ByteView key, std::optional<Bytes>& value) const {
+  if (column == Column::kData && fetched_.Take(key, value)) return true;
   CountNothing();
   Bytes found;
   NoWaiting scope;

@@ -172,6 +172,7 @@ rocksdb::Status RocksdbStorage::Write(const WriteBatch& batch, bool may_wait) {
   rocksdb::WriteOptions options;
   options.no_slowdown = !may_wait;
   rocksdb::Status written = db_->Write(options, scratch_.get());
+  fetched_.Forget(batch);
   // Its buffer would stay as large as the largest batch.
   if (scratch_->GetDataSize() > kScratchBytesKept)
     scratch_ = std::make_unique<rocksdb::WriteBatch>();

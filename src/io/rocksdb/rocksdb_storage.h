@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "base/ports.h"
+#include "io/rocksdb/fetched_rows.h"
 
 namespace rocksdb {
 class ColumnFamilyHandle;
@@ -120,6 +121,7 @@ class RocksdbStorage final : public Storage {
                     const std::function<bool(const Entry&)>& visit) const override;
   Result<Done> ScanBack(Column column, ByteView from, ByteView to,
                         const std::function<bool(const Entry&)>& visit) const override;
+  Result<Done> GetAhead(Column column, ByteView key) const override;
   bool GetCached(Column column, ByteView key, std::optional<Bytes>& value) const override;
   bool ScanCached(Column column, ByteView from, ByteView to, Direction direction,
                   const std::function<bool(const Entry&)>& visit) const override;
@@ -155,6 +157,7 @@ class RocksdbStorage final : public Storage {
   std::unique_ptr<rocksdb::WriteBatch> scratch_;        // kept for its memory
   std::shared_ptr<Watch> watch_;
   std::unique_ptr<ManualCompactor> compactor_;  // This is null if the store is only read.
+  mutable FetchedRows fetched_;
 };
 
 }  // namespace meridian::io

@@ -49,7 +49,8 @@ const char* UnmetFormatNeed(Format format, const topology::Topology& present,
     return "homes, global Pub/Sub and placements without replicas need format 4";
   if (!Supports(format, Capability::kLinkSettings) && wanted.UsesFormat5() &&
       !present.UsesFormat5())
-    return "`evict_above`, `links`, `filled_from`, `sentinel` and `sharded` need format 5";
+    return "`evict_above`, `read_level`, `links`, `filled_from`, `sentinel` and `sharded` need "
+           "format 5";
   if (!Supports(format, Capability::kLargeCommands) && HasLargeSizes(wanted.limits) &&
       !HasLargeSizes(present.limits))
     return "keys over 1,024 bytes and values over 4 MiB need format 5";

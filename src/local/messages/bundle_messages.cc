@@ -21,6 +21,7 @@ bool MayBeBundled(const Bytes& body) {
   const auto number = static_cast<std::uint8_t>(body.front());
   return body.size() <= kBundledBytesMax &&
          (number == Forward::kNumber || number == Forwarded::kNumber ||
+          number == ForwardGroup::kNumber || number == ForwardedGroup::kNumber ||
           number == VoteCall::kNumber || number == BarrierCall::kNumber ||
           number == Decided::kNumber);
 }

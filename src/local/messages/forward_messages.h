@@ -1,10 +1,13 @@
 // How a node that may not coordinate a client's request passes it on to one that may.
 //
-//     Forward     ─>     Forwarded, with the answer for the client; or ForwardRefused
+//     Forward        ─>     Forwarded, with the answer for the client; or ForwardRefused
+//     ForwardGroup   ─>     ForwardedGroup, usually once; or one ForwardRefused with the group's id
 
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <vector>
 
 #include "base/bytes.h"
 #include "base/codec.h"
@@ -14,16 +17,30 @@
 
 namespace meridian::local {
 
+// From format 5 on: a copy that holds these dots may answer a nearest read
+// (node/requests/own_writes.h). Without them, nothing is known.
+struct NeededDots {
+  std::optional<crdt::SeenVector> dots{};
+
+  bool empty() const { return !dots; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(dots);
+  }
+};
+
 // What a sequencer is told beside a command, from format 4 on.
 struct ForSequencer {
   std::optional<ReplicaReport> report{};
   std::optional<Attempt> attempt{};
   std::vector<ReceiptAck> acks{};
+  NeededDots needs{};  // This is of a nearest read.
 
-  bool empty() const { return !report && !attempt && acks.empty(); }
+  bool empty() const { return !report && !attempt && acks.empty() && needs.empty(); }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(report, attempt, acks);
+    codec::Trailing(archive, needs);
   }
 };
 
@@ -53,10 +70,67 @@ struct Forwarded {
 
   std::uint64_t id = 0;
   Bytes answer;
+  NeededDots needs{};  // This is for the nearest reads that follow a step.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, answer);
+    codec::Trailing(archive, needs);
+  }
+};
+
+// From format 5 on: the steps of one connection for one sequencer. It means the same as a Forward
+// for each of them.
+struct ForwardGroup {
+  static constexpr std::uint8_t kNumber = 139;
+  static constexpr Needs kNeeds = Forward::kNeeds;
+
+  struct Step {
+    std::uint64_t id = 0;
+    Bytes request;
+    std::uint32_t later_ms = 0;  // Its deadline is so much later than the group's.
+    std::optional<ReplicaReport> report{};
+    std::optional<Attempt> attempt{};
+    NeededDots needs{};
+
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(id, request, later_ms, report, attempt, needs);
+    }
+  };
+
+  std::uint64_t id = 0;
+  std::uint64_t incarnation = 0;
+  RequestDeadline deadline;
+  std::vector<ReceiptAck> acks{};
+  std::vector<Step> steps{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, incarnation, deadline, acks, steps);
+  }
+};
+
+// It means the same as a Forwarded for each of these steps.
+struct ForwardedGroup {
+  static constexpr std::uint8_t kNumber = 140;
+  static constexpr Needs kNeeds{};
+
+  struct Step {
+    Forwarded forwarded;
+
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(forwarded.id, forwarded.answer, forwarded.needs);
+    }
+  };
+
+  std::uint64_t id = 0;
+  std::vector<Step> steps{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, steps);
   }
 };
 

@@ -53,7 +53,8 @@ using RingMessage = std::variant<
     // hint_messages.h
     struct KeepHint, struct HintRefused, struct HintRead,
     // forward_messages.h
-    struct Forward, struct Forwarded, struct ForwardRefused,
+    struct Forward, struct Forwarded, struct ForwardRefused, struct ForwardGroup,
+    struct ForwardedGroup,
     // each_quorum_messages.h
     struct HeldRequest, struct HeldEverywhere, struct ReadElsewhere, struct RowElsewhere,
     struct MajorityRequest, struct ReadCompleteElsewhere,

@@ -10,15 +10,19 @@ constexpr Duration kBetweenSnapshots = std::chrono::milliseconds(25);
 
 }  // namespace
 
-crdt::SeenVector SlotReports::Unsettled(crdt::PartitionKey partition) const {
-  const crdt::SeenVector& seen = log_.Seen(partition);
-  const crdt::SeenVector& floor = log_.Floor(partition);
-  const Actor ordered = log_.OrderedActorOf(partition);
+crdt::SeenVector UnsettledDots(const PartitionLog& log, crdt::PartitionKey partition,
+                               Actor left_out) {
+  const crdt::SeenVector& seen = log.Seen(partition);
+  const crdt::SeenVector& floor = log.Floor(partition);
   return seen.Only([&](Actor actor) {
-    if (actor == ordered) return false;
+    if (actor == left_out) return false;
     const crdt::IntervalSet* const settled = floor.SequencesOf(actor);
     return settled == nullptr || !settled->Covers(*seen.SequencesOf(actor));
   });
+}
+
+crdt::SeenVector SlotReports::Unsettled(crdt::PartitionKey partition) const {
+  return UnsettledDots(log_, partition, log_.OrderedActorOf(partition));
 }
 
 const SlotReports::Snapshot* SlotReports::SnapshotFor(Instant now, crdt::PartitionKey partition,

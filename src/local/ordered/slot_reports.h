@@ -16,6 +16,11 @@
 
 namespace meridian::local {
 
+// Returns what this copy holds of the actors of which some replica may lack something. Requires a
+// partition that the log holds.
+crdt::SeenVector UnsettledDots(const PartitionLog& log, crdt::PartitionKey partition,
+                               Actor left_out = {});
+
 class SlotReports {
  public:
   // `log` must outlive this object.

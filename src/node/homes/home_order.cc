@@ -22,6 +22,9 @@ namespace {
 
 using types::PositionRange;
 
+// A standby waits so long for its client's own writes, which have left the home with their answers.
+constexpr Duration kStandbyWaitsForWrites = std::chrono::milliseconds(50);
+
 std::uint64_t PositionOfRow(ByteView storage_key) {
   return ReadBigEndian<std::uint64_t>(storage_key.substr(sizeof(PlacementId))) >>
          PositionRange::kShift;
@@ -159,6 +162,67 @@ std::string WhyHomeHasNoRoom(Instant now, const topology::Ring& ring, local::Sho
          " are nearly full: new values are refused, reads and deletes continue";
 }
 
+namespace {
+
+struct HomeRunTerms {
+  const topology::Ring& ring;
+  const RingNodeOptions& options;
+  const HomeOrderTerms& given;
+  local::LocalRows& rows;
+};
+
+local::RangeDecision RunAtHome(Moment now, const api::Transact& step,
+                               const topology::Namespace& own, const HomeRunTerms& run) {
+  using Showing = LoggedRequest::Showing;
+  const auto& [ring, options, given, rows] = run;
+  const topology::Topology& topology = ring.topology();
+  local::RangeDecision decided;
+  decided.decision.only_reads = !step.writes;
+  std::optional<LoggedRequest> logged;
+  if (given.member) logged.emplace(*given.member, rows, topology, own.placement);
+  const Showing showing = logged ? logged->ShowingFor(now, step) : Showing::kNever;
+  decided.waits =
+      showing == Showing::kSoon && now.monotonic < given.arrived_at + kStandbyWaitsForWrites;
+  if (decided.waits) return decided;
+  const bool is_standby = showing == Showing::kNow;
+  std::optional<api::ClientAnswer> refusal =
+      logged && !is_standby ? logged->Refusal(now) : std::nullopt;
+  // The home may have got a log while this order waited.
+  if (!logged && topology.HomeOf(own)->HasLog()) refusal = api::HomeRedirect({}, "it has a log");
+  if (refusal) {
+    decided.decision.result = *std::move(refusal);
+    return decided;
+  }
+  types::HomeTerms terms =
+      TermsOfHome(now, own, ring, api::IsHomeBackupStep(step) ? UINT64_MAX : options.memory_bytes);
+  terms.notes_writes = logged.has_value();
+  terms.why_no_room = WhyHomeHasNoRoom(now.monotonic, ring, given.shortage, given.member.get());
+  SequencersCopy copy(rows, topology, own.placement);
+  types::HomeSlot slot(copy, std::move(terms));
+  if (api::IsHomeBackupStep(step)) {
+    decided.decision.result = RunBackupStep(step, topology, own.placement, rows, slot, given);
+  } else if (auto objection = ObjectionOfRestore(slot, given.awaited)) {
+    // It names this region, so that no other replica takes the home over to say the same.
+    decided.decision.result = is_standby
+                                  ? logged->Refusal(now).value()
+                                  : api::HomeRedirect(ring.self().region, objection->message);
+  } else {
+    decided.decision.result = options.interpreter(step, now, slot);
+  }
+  decided.spent = slot.spent();
+  rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
+  if (is_standby || api::HasFailed(decided.decision.result.status)) return decided;
+  if (logged) {
+    logged->Log(now, own.name, slot, step, decided);
+  } else if (step.writes) {
+    copy.MoveWritesTo(slot.rows(), decided);
+  }
+  decided.decision.effects = std::make_shared<types::HomeEffects>(std::move(slot.effects()));
+  return decided;
+}
+
+}  // namespace
+
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
                                   HomeOrderTerms given) {
@@ -172,43 +236,7 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
   order.spans_partition = true;
   order.decide_locally = [&ring, &options, id = space.id, step = std::move(step),
                           given = std::move(given)](Moment now, local::LocalRows& rows, bool) {
-    const topology::Topology& topology = ring.topology();
-    const topology::Namespace& own = *topology.FindNamespace(id);
-    local::RangeDecision decided;
-    decided.decision.only_reads = !step.writes;
-    std::optional<LoggedRequest> logged;
-    if (given.member) logged.emplace(*given.member, rows, topology, own.placement);
-    std::optional<api::ClientAnswer> refusal = logged ? logged->Refusal(now) : std::nullopt;
-    // The home may have got a log while this order waited.
-    if (!logged && topology.HomeOf(own)->HasLog()) refusal = api::HomeRedirect({}, "it has a log");
-    if (refusal) {
-      decided.decision.result = *std::move(refusal);
-      return decided;
-    }
-    types::HomeTerms terms = TermsOfHome(
-        now, own, ring, api::IsHomeBackupStep(step) ? UINT64_MAX : options.memory_bytes);
-    terms.notes_writes = logged.has_value();
-    terms.why_no_room = WhyHomeHasNoRoom(now.monotonic, ring, given.shortage, given.member.get());
-    SequencersCopy copy(rows, topology, own.placement);
-    types::HomeSlot slot(copy, std::move(terms));
-    if (api::IsHomeBackupStep(step)) {
-      decided.decision.result = RunBackupStep(step, topology, own.placement, rows, slot, given);
-    } else if (auto objection = ObjectionOfRestore(slot, given.awaited)) {
-      // It names this region, so that no other replica takes the home over to say the same.
-      decided.decision.result = api::HomeRedirect(ring.self().region, objection->message);
-    } else {
-      decided.decision.result = options.interpreter(step, now, slot);
-    }
-    decided.spent = slot.spent();
-    rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
-    if (api::HasFailed(decided.decision.result.status)) return decided;
-    if (logged) {
-      logged->Log(now, own.name, slot, step, decided);
-    } else if (step.writes) {
-      copy.MoveWritesTo(slot.rows(), decided);
-    }
-    decided.decision.effects = std::make_shared<types::HomeEffects>(std::move(slot.effects()));
-    return decided;
+    return RunAtHome(now, step, *ring.topology().FindNamespace(id), {ring, options, given, rows});
   };
   return order;
 }

@@ -24,6 +24,7 @@ struct HomeOrderTerms {
   std::shared_ptr<const RowJournal> journal;      // This is null unless it reads for a backup.
   const AwaitedDatabases& awaited;
   local::Shortage shortage;
+  Instant arrived_at;
 };
 
 // Returns why the home refuses new values, or an empty text. `member` is null without a log.

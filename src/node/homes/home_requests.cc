@@ -14,6 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr std::uint32_t kTryTimeoutMs = 3000 + api::kHomeHoldMs;
+constexpr std::uint32_t kStandbyTimeoutMs = 1000;
 constexpr Duration kFarSilence = std::chrono::seconds(1);
 constexpr std::uint32_t kSilenceDoublingsMax = 2;
 constexpr std::size_t kFarBytesPerMs = 1000;  // A large request is given time to travel.
@@ -70,8 +71,10 @@ void HomeRequests::Add(Moment now, std::optional<RequestTag> tag, api::Transact 
                        NamespaceId space) {
   const std::uint32_t timeout_ms = step.options.timeout_ms;
   const Duration patience = timeout_ms == 0 ? kPatience : milliseconds(timeout_ms);
-  step.options = {.timeout_ms = kTryTimeoutMs};
-  step.ticket = {ring_.self(), 0, ++last_number_, start_, 0, step.room};
+  const bool is_nearest = api::IsNearestRead(step) && ring_.Supports(Capability::kNearestReads);
+  step.options = {is_nearest ? api::Level::kOne : api::Level::kLocalQuorum};
+  Bytes needs = is_nearest ? std::move(step.ticket.needs) : Bytes();
+  step.ticket = {ring_.self(), 0, ++last_number_, start_, 0, step.room, std::move(needs)};
   if (step.writes) {
     HomeLanes& lanes = lanes_[space];
     step.ticket.lane = lanes.Take();
@@ -91,7 +94,11 @@ void HomeRequests::Try(Moment now, RequestMap::iterator at) {
   repeated_ += request.tries == 0 ? 0 : 1;
   request.step.space = space->name;
   request.try_at = kNever;
-  const RegionId region = NextRegionOf(request, *ring_.topology().HomeOf(*space));
+  const topology::Placement& home = *ring_.topology().HomeOf(*space);
+  const bool tries_standby = request.tries == 0 && api::IsNearestRead(request.step) &&
+                             home.HasLog() && home.replicas.contains(ring_.self().region);
+  request.step.options.timeout_ms = tries_standby ? kStandbyTimeoutMs : kTryTimeoutMs;
+  const RegionId region = tries_standby ? ring_.self().region : NextRegionOf(request, home);
   if (region == ring_.self().region) {
     local_tries_.push_back({id, request.step});
   } else {
@@ -139,7 +146,7 @@ void HomeRequests::SendFar(Moment now, RequestMap::iterator at, PlacementId plac
                                      api::EncodeKeyCommand(request.step), region}));
   const bool may_be_held = request.step.home_use == api::HomeUse::kBlocking;
   const auto extra_ms = static_cast<std::int64_t>((may_be_held ? api::kHomeHoldMs : 0) +
-                                                  request.step.program.size() / kFarBytesPerMs);
+                                                  request.step.ProgramBytes() / kFarBytesPerMs);
   // While that region answers others, the request probably waits for the link, and repeats only add
   // to that. Otherwise they have to find the next home soon.
   const auto served = served_at_.find(region);

@@ -8,7 +8,8 @@
 // receipt. Only a home that is unreachable for all of the patience leaves an outcome unknown.
 //
 // A home with standbys may have moved. The node asks the region that has answered last, follows a
-// standby's redirect, and tries the home's other regions in turn while it gets neither.
+// standby's redirect, and tries the home's other regions in turn while it gets neither. A nearest
+// read makes its first try in this region, if that has a copy.
 
 #pragma once
 

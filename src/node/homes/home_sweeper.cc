@@ -81,12 +81,12 @@ Instant HomeSweeper::DueOf(const Database& database) {
   return std::max(due, database.rests_until);
 }
 
-api::HomeProgram HomeSweeper::NextProgram(Moment now, Database& database) {
+api::Program HomeSweeper::NextProgram(Moment now, Database& database) {
   if (database.receipts.next_at <= now.monotonic) {
     database.running = &database.receipts;
     return {.task = api::HomeTask::kReturnPops, .cursor = database.receipts.cursor};
   }
-  api::HomeProgram program{.task = api::HomeTask::kSweep};
+  api::Program program{.task = api::HomeTask::kSweep};
   while (!database.by_time.empty() && database.by_time.begin()->first <= now.monotonic &&
          program.names.size() < kDueKeysOfAStep) {
     Forget(database, program.names.emplace_back(database.by_time.begin()->second));

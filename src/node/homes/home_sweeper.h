@@ -64,7 +64,7 @@ class HomeSweeper {
   void Remember(Moment now, const types::HomeEffects::Deadline& deadline);
   void Forget(Database& database, ByteView key);
   static Instant DueOf(const Database& database);
-  api::HomeProgram NextProgram(Moment now, Database& database);
+  api::Program NextProgram(Moment now, Database& database);
 
   const topology::Ring& ring_;
   const Leads leads_;

@@ -23,17 +23,6 @@ constexpr Duration kOtherViewAgain = std::chrono::milliseconds(10);
 constexpr std::size_t kWaitingAcksMax = 16384;
 constexpr Duration kBetweenProbes = std::chrono::milliseconds(50);
 
-// Under what a peer is asked for its clock for the sake of a request: its answer is not the one to
-// the request, whatever that has for values.
-std::uint64_t ClockIdOf(std::uint64_t id) {
-  return ~id;
-}
-
-bool IsSuccess(api::Status status) {
-  return status == api::Status::kOk || status == api::Status::kSiblings ||
-         status == api::Status::kNotFound;
-}
-
 // An earlier try may have done it, whatever the last one says.
 Bytes WithMaybe(Bytes answer) {
   Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
@@ -44,16 +33,33 @@ Bytes WithMaybe(Bytes answer) {
 
 }  // namespace
 
+bool Forwarder::IsSuccess(ByteView answer) {
+  const api::Status status = api::StatusIn(answer);
+  return status == api::Status::kOk || status == api::Status::kSiblings ||
+         status == api::Status::kNotFound;
+}
+
+Instant Forwarder::AnsweredBy(Instant now, Instant deadline) {
+  const Duration left = deadline - now;
+  const Duration margin = std::clamp(left / 10, kMarginLeast, kMarginMost);
+  return deadline - std::min(margin, left / 2);
+}
+
 void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout,
                       Route route) {
   const Token token = request.row.token();
-  Request& started = requests_[id];
+  const bool may_gather =
+      is_gathering_ && route.sender == NodeId{} && !route.attempt && IsOrdered(request.command);
+  const auto may_ask = [&](NodeId node) { return MayAsk(*request.list, route, node); };
+  const NodeId sequencer =
+      may_gather ? choice_.Best(now.monotonic, *request.list, may_ask).value_or(Self()) : Self();
+  Request& started = sequencer == Self() ? requests_[id] : Gather(sequencer, id);
   started.command = std::move(request.command);
   api::OnKeyOf(started.command).key = std::move(request.row.key);
   api::OnKeyOf(started.command).element = std::move(request.row.element);
+  started.needs.dots = std::move(request.needs);
   started.view = ring_.view();
   started.partition = request.partition;
-  started.turn = HashOf("copy", id);
   started.deadline = now.monotonic + timeout;
   const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
@@ -66,12 +72,14 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
     }
     started.may_have_acted = route.attempt && route.attempt->is_retry && route.sender == NodeId{};
     started.route = route;
+  } else {
+    started.turn = HashOf("copy", id);
   }
   // A write that a client sends to a filled primary is done once, even if that one is unfit.
   const bool is_own = !started.route && !route.skips_self && request.list->IsPrimary(Self());
   started.is_once = api::IsOnce(started.command) || (is_own && started.writes());
   started.share = started.is_once || started.route ? timeout : timeout / tries;
-  Try(now, requests_.find(id));
+  if (sequencer == Self()) Try(now, requests_.find(id));
 }
 
 bool Forwarder::MayAsk(const topology::PreferenceList& list, Route route, NodeId node) const {
@@ -172,17 +180,24 @@ void Forwarder::EndTryAt(Instant when, std::uint64_t id, Request& request) {
   timers_.Arm(request.ends, id);
 }
 
-// The primary is to have its say, a reason for a failure too, before this node's time is over.
+bool Forwarder::MayWriteTo(Instant now, ProcessId sequencer) {
+  return peers_[sequencer].clock.IsFresh(now) && !choice_.IsQuiet(now, {sequencer.number});
+}
+
+Bytes Forwarder::Encoded(Request& request, const Peer& peer, Instant ends) {
+  api::OnKeyOf(request.command).options.begin_by_us =
+      request.writes() ? PeerClock::Told(peer.clock.AtLeast(ends)) : 0;
+  return api::EncodeKeyCommand(request.command);
+}
+
 void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
   Peer& peer = peers_[request.at];
-  const Duration left = request.deadline - now.monotonic;
-  const Duration margin = std::clamp(left / 10, kMarginLeast, kMarginMost);
-  const Instant until = request.deadline - std::min(margin, left / 2);
+  const Instant until = AnsweredBy(now.monotonic, request.deadline);
   if (!request.bound_to) request.incarnation = peer.incarnation;
-  request.sent = !request.writes() || peer.clock.IsFresh(now.monotonic);
+  request.sent = !request.writes() || (request.route ? MayWriteTo(now.monotonic, request.at)
+                                                     : peer.clock.IsFresh(now.monotonic));
   if (request.route) {
     const NodeId node{request.at.number};
-    if (request.writes() && choice_.IsQuiet(now.monotonic, node)) request.sent = false;
     // The sender has waited for that node already, or it would not have come here.
     const bool is_doubted =
         request.route->sender != NodeId{} && choice_.IsQuiet(now.monotonic, node);
@@ -192,27 +207,28 @@ void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
     request.look_at = now.monotonic + SequencerChoice::kQuiet;
     timers_.Arm(request.look_at, id);
   }
-  // Also in place of what the client said, on this node's clock.
-  api::OnKeyOf(request.command).options.begin_by_us =
-      request.writes() ? PeerClock::Told(peer.clock.AtLeast(request.ends)) : 0;
-  local::Forward forward{
-      ClockIdOf(id), {}, request.incarnation, local::RequestDeadline::Until(now.monotonic, until)};
-  if (request.sent) {
-    forward.id = id;
-    forward.request = api::EncodeKeyCommand(request.command);
-    if (request.route) forward.for_sequencer = ExtrasOf(now, request, peer);
-  } else {
-    forward.request = api::EncodeCommand(api::GetClock{});
+  if (!request.sent) return AskForClock(now, id, request.at, request.incarnation, until);
+  local::Forward forward{id, Encoded(request, peer, request.ends), request.incarnation,
+                         local::RequestDeadline::Until(now.monotonic, until)};
+  if (request.route) {
+    forward.for_sequencer = {ReportFor(now, request.at, request), request.route->attempt,
+                             std::exchange(peer.acks, {}), request.needs};
   }
   turn_.Send(request.at, Pack(forward));
 }
 
-local::ForSequencer Forwarder::ExtrasOf(Moment now, const Request& request, Peer& peer) {
+std::optional<local::ReplicaReport> Forwarder::ReportFor(Moment now, ProcessId sequencer,
+                                                         const Request& request) const {
   const bool may_report =
       reporter_ && request.view == ring_.view() && !api::HasHomeTicket(request.command);
-  return {may_report ? reporter_(now, {request.at.number}, request.partition, request.slot)
-                     : std::nullopt,
-          request.route.value().attempt, std::exchange(peer.acks, {})};
+  return may_report ? reporter_(now, {sequencer.number}, request.partition, request.slot)
+                    : std::nullopt;
+}
+
+void Forwarder::AcknowledgeSuccess(ProcessId sequencer, const Request& request) {
+  if (!request.route || request.route->sender != NodeId{}) return;
+  const std::optional<local::Attempt>& attempt = request.route->attempt;
+  if (attempt && !attempt->is_retry) Acknowledge(sequencer, {request.partition, attempt->command});
 }
 
 void Forwarder::Acknowledge(ProcessId sequencer, const local::ReceiptAck& ack) {
@@ -242,11 +258,19 @@ bool Forwarder::EndForRetry(RequestMap::iterator at) {
   return true;
 }
 
-void Forwarder::AskForClock(Moment now, std::uint64_t id, const Request& request) {
-  turn_.Send(
-      request.at,
-      Pack(local::Forward{ClockIdOf(id), api::EncodeCommand(api::GetClock{}), request.incarnation,
-                          local::RequestDeadline::Until(now.monotonic, request.deadline)}));
+void Forwarder::AskForClock(Moment now, std::uint64_t id, ProcessId at, std::uint64_t incarnation,
+                            Instant deadline) {
+  turn_.Send(at,
+             Pack(local::Forward{ClockIdOf(id), api::EncodeCommand(api::GetClock{}), incarnation,
+                                 local::RequestDeadline::Until(now.monotonic, deadline)}));
+}
+
+bool Forwarder::TakeProbe(Instant now, ProcessId peer) {
+  Instant& probed_at = peers_[peer].probed_at;
+  if (!choice_.IsQuiet(now, {peer.number}) || probed_at > now - kBetweenProbes) return false;
+  probed_at = now;
+  choice_.Asked(now, {peer.number});
+  return true;
 }
 
 // A peer answers the question for its clock at once, however long its commands take.
@@ -271,12 +295,8 @@ void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
     if (may_move) return Try(now, at);
   }
   if (!request.sent) return Send(now, id, request);
-  Instant& probed_at = peers_[request.at].probed_at;
-  if (choice_.IsQuiet(now.monotonic, node) && probed_at <= now.monotonic - kBetweenProbes) {
-    probed_at = now.monotonic;
-    choice_.Asked(now.monotonic, node);
-    AskForClock(now, id, request);
-  }
+  if (TakeProbe(now.monotonic, request.at))
+    AskForClock(now, id, request.at, request.incarnation, request.deadline);
   request.look_at = now.monotonic + SequencerChoice::kQuiet;
   timers_.Arm(request.look_at, id);
 }
@@ -287,14 +307,17 @@ void Forwarder::OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
   choice_.OnStarted({peer.number});
 }
 
+bool Forwarder::HearClock(Instant now, ProcessId peer, const Bytes& answer) {
+  const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
+  const auto clock = decoded ? api::ClockIn(*decoded) : std::nullopt;
+  if (clock) peers_[peer].clock.Hear(now, *clock);
+  return clock.has_value();
+}
+
 // Now the request itself can leave.
 void Forwarder::OnClock(Moment now, RequestMap::iterator at, const Bytes& answer) {
   auto& [id, request] = *at;
-  const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
-  const auto clock = decoded ? api::ClockIn(*decoded) : std::nullopt;
-  if (!clock || request.sent) return;
-  peers_[request.at].clock.Hear(now.monotonic, *clock);
-  Send(now, id, request);
+  if (!request.sent && HearClock(now.monotonic, request.at, answer)) Send(now, id, request);
 }
 
 void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded) {
@@ -302,10 +325,11 @@ void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forward
     if (asker->second.at == from) OnClock(now, asker, forwarded.answer);
     return;
   }
+  if (OnClockForGroup(now, from, forwarded)) return;
   const auto at = requests_.find(forwarded.id);
   if (at == requests_.end()) return;
   Request& request = at->second;
-  const bool succeeded = IsSuccess(api::StatusIn(forwarded.answer));
+  const bool succeeded = IsSuccess(forwarded.answer);
   if (request.at != from || !request.sent) {  // an earlier try
     if (!succeeded) return;
     if (!request.writes() || !request.may_act()) return End(at, std::move(forwarded.answer));
@@ -314,15 +338,11 @@ void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forward
   }
   if (request.answer) return End(at, std::move(request.answer));
   if (TryAnother(now, at, forwarded.answer)) return;
-  const std::optional<local::Attempt> attempt =
-      request.route ? request.route->attempt : std::nullopt;
-  if (attempt && succeeded && !attempt->is_retry && request.route->sender == NodeId{}) {
-    Acknowledge(from, {request.partition, attempt->command});
-  }
+  if (succeeded) AcknowledgeSuccess(from, request);
   if (request.writes() && request.may_have_acted && !succeeded) {
     forwarded.answer = WithMaybe(std::move(forwarded.answer));
   }
-  End(at, std::move(forwarded.answer));
+  End(at, std::move(forwarded.answer), std::move(forwarded.needs));
 }
 
 bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& answer) {
@@ -345,6 +365,7 @@ bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& ans
 }
 
 void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused) {
+  if (OnGroupRefused(now, from, refused)) return;
   OnPeerIncarnation(from, refused.incarnation);
   auto at = requests_.find(refused.id);
   if (at == requests_.end()) at = requests_.find(ClockIdOf(refused.id));
@@ -391,6 +412,7 @@ void Forwarder::FollowView(Moment now) {
 
 void Forwarder::Tick(Moment now) {
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
+    if (const auto group = groups_.find(id); group != groups_.end()) LookAtGroup(now, group);
     const auto at = requests_.find(id);
     if (at == requests_.end()) continue;
     Request& request = at->second;
@@ -415,10 +437,10 @@ void Forwarder::Refuse(RequestMap::iterator at, api::Status status, const std::s
   End(at, api::EncodeAnswer(refusal));
 }
 
-void Forwarder::End(RequestMap::iterator at, std::optional<Bytes> answer) {
+void Forwarder::End(RequestMap::iterator at, std::optional<Bytes> answer, local::NeededDots needs) {
   Request& request = at->second;
-  ended_.push_back(
-      {at->first, std::move(answer), std::move(request.command), request.may_have_acted});
+  ended_.push_back({at->first, std::move(answer), std::move(request.command),
+                    request.may_have_acted, std::nullopt, std::move(needs)});
   requests_.erase(at);
 }
 

@@ -20,6 +20,10 @@
 //
 // From format 4 on, sequencers keep receipts of forwarded writes (local/ordered/receipts.h). So the
 // node that a client has asked tries such a write again, under a new id, if it may have been done.
+//
+// From format 5 on, the steps that are gathered for one sequencer make their first try as a group,
+// with one message, one timer and one answer. On any surprise the group is dissolved, and each step
+// goes on as if it had been sent alone at the same moment.
 
 #pragma once
 
@@ -40,6 +44,7 @@
 #include "local/messages/request_deadline.h"
 #include "node/requests/key_request.h"
 #include "node/requests/sequencer_choice.h"
+#include "node/requests/tickets.h"
 
 namespace meridian::node {
 
@@ -58,6 +63,7 @@ class Forwarder {
     api::KeyCommand command;
     bool may_have_acted = false;            // a primary that did not answer may have done it
     std::optional<local::Attempt> retry{};  // If this is set, it is to be started again with it.
+    local::NeededDots needs{};              // These have come with the answer.
   };
   // Returns what this replica can tell a sequencer of a hash slot.
   using Reporter = std::function<std::optional<local::ReplicaReport>(
@@ -74,12 +80,16 @@ class Forwarder {
 
   // To be answered within `timeout`. `id` is unique also over restarts.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout, Route route = {});
+  // Commands for sequencers that are started between these two calls leave at the second.
+  void BeginGathering() { is_gathering_ = ring_.Supports(Capability::kStepGroups); }
+  void EndGathering(Moment now, Tickets& tickets);
   // Whether this node is the one to run a command for the partition's sequencer.
   bool IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const;
   // Whether a primary is to pass on a request that needs no sequencer, because of its own disk.
   bool HasFitterPrimary(const KeyRequest& request) const;
   SequencerChoice& choice() { return choice_; }
   void OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded);
+  void OnForwarded(Moment now, ProcessId from, local::ForwardedGroup answers);
   void OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused);
   // The ack is for a partition whose commands this node passes on.
   void PassOn(Moment now, NodeId sender, const local::ReceiptAck& ack);
@@ -111,6 +121,7 @@ class Forwarder {
     bool is_once = false;    // It is sent again only if nothing can have come of it.
 
     std::optional<Route> route;  // of a command for a sequencer
+    local::NeededDots needs;
 
     std::vector<NodeId> tried;
     // This node has refused it for its view, but could still run a duplicate of that message. Only
@@ -132,6 +143,41 @@ class Forwarder {
     bool may_have_run() const { return may_have_acted || may_act() || bound_to; }
   };
   using RequestMap = std::map<std::uint64_t, Request>;
+  struct Member {
+    std::uint64_t id = 0;
+    Request request{};  // It has no try of its own.
+    bool has_left = false;
+  };
+  // Its fields are those of the present try of each member.
+  struct Group {
+    ProcessId at;
+    std::vector<Member> members{};  // Their ids ascend.
+    std::size_t awaited = 0;
+    bool writes = false;
+    bool sent = false;
+    std::uint64_t incarnation = 0;
+    Instant ends = kNever;  // This is the earliest deadline.
+    Instant look_at = kNever;
+  };
+  using GroupMap = std::map<std::uint64_t, Group>;
+
+  // A peer is asked for its clock under this id, so that its answer is not taken for the request's.
+  static std::uint64_t ClockIdOf(std::uint64_t id) { return ~id; }
+  static bool IsSuccess(ByteView answer);
+  // The primary is to have its say, a reason for a failure too, before this node's time is over.
+  static Instant AnsweredBy(Instant now, Instant deadline);
+
+  // These are in forwarder_groups.cc.
+  // Returns the place for a request to this node, in the group that is being gathered for it.
+  Request& Gather(NodeId sequencer, std::uint64_t id);
+  void Send(Moment now, std::uint64_t id, Group& group);
+  void LookAtGroup(Moment now, GroupMap::iterator at);
+  void Detach(Group& group, Member& member);
+  // Returns the ids of the requests that have come of it.
+  std::vector<std::uint64_t> Dissolve(GroupMap::iterator at);
+  // These two return false if the message is not about a group.
+  bool OnClockForGroup(Moment now, ProcessId from, const local::Forwarded& forwarded);
+  bool OnGroupRefused(Moment now, ProcessId from, local::ForwardRefused refused);
 
   NodeId Self() const { return {ring_.self().number}; }
   std::vector<NodeId> CandidatesFor(Moment now, const Request& request) const;
@@ -140,12 +186,22 @@ class Forwarder {
                                     Route route) const;
   // Of a command for a sequencer that has had no answer for a while.
   void LookAtSilence(Moment now, RequestMap::iterator at);
-  local::ForSequencer ExtrasOf(Moment now, const Request& request, Peer& peer);
+  bool MayWriteTo(Instant now, ProcessId sequencer);
+  // Its end is on the clock of the peer, also in place of what the client has said.
+  static Bytes Encoded(Request& request, const Peer& peer, Instant ends);
+  std::optional<local::ReplicaReport> ReportFor(Moment now, ProcessId sequencer,
+                                                const Request& request) const;
+  void AcknowledgeSuccess(ProcessId sequencer, const Request& request);
   void Acknowledge(ProcessId sequencer, const local::ReceiptAck& ack);
   // Ends a write that may have been done, so that the node of its client tries it again. Returns
   // false if it has no receipt to rely on.
   bool EndForRetry(RequestMap::iterator at);
-  void AskForClock(Moment now, std::uint64_t id, const Request& request);
+  void AskForClock(Moment now, std::uint64_t id, ProcessId at, std::uint64_t incarnation,
+                   Instant deadline);
+  // Returns whether a peer that has been quiet is to be asked for a sign of life now.
+  bool TakeProbe(Instant now, ProcessId peer);
+  // Returns false if the answer is no clock.
+  bool HearClock(Instant now, ProcessId peer, const Bytes& answer);
   static bool WasTried(const Request& request, NodeId node);
   // Looks its place up again if the ring is another one; false when there is none any more, and
   // the request has ended.
@@ -158,7 +214,7 @@ class Forwarder {
   bool TryAnother(Moment now, RequestMap::iterator at, const Bytes& answer);
   void RefuseForRestart(RequestMap::iterator at);
   void Refuse(RequestMap::iterator at, api::Status status, const std::string& why, bool maybe);
-  void End(RequestMap::iterator at, std::optional<Bytes> answer);
+  void End(RequestMap::iterator at, std::optional<Bytes> answer, local::NeededDots needs = {});
 
   const topology::Ring& ring_;
   Turn& turn_;
@@ -166,6 +222,9 @@ class Forwarder {
   const Reporter reporter_;
   SequencerChoice choice_;
   RequestMap requests_;
+  GroupMap groups_;
+  std::vector<Group> gathered_;
+  bool is_gathering_ = false;
   std::map<ProcessId, Peer> peers_;
   TimerQueue timers_;
   std::vector<Ended> ended_;

@@ -46,6 +46,13 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   return request;
 }
 
+api::KeyCommand CommandOf(KeyRequest&& request) {
+  api::OnKey& on = api::OnKeyOf(request.command);
+  on.key = std::move(request.row.key);
+  on.element = std::move(request.row.element);
+  return std::move(request.command);
+}
+
 crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on) {
   return PartitionFor(ring, *ring.topology().FindNamespace(on.space), on.key);
 }

@@ -25,6 +25,8 @@ struct KeyRequest {
   crdt::PartitionKey partition;
   const topology::PreferenceList* list = nullptr;  // of the view that the ring had then
   std::optional<crdt::ContextToken> read;          // what the client had read, if it says so
+  // A nearest read that is forwarded may run on a copy that holds these.
+  std::optional<crdt::SeenVector> needs{};
 
   const api::RequestOptions& options() const { return api::OnKeyOf(command).options; }
 };
@@ -32,6 +34,9 @@ struct KeyRequest {
 // The request, or why it cannot be served.
 std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
                                                     const Signer& signer, api::KeyCommand command);
+
+// Returns the command as it was before it was resolved.
+api::KeyCommand CommandOf(KeyRequest&& request);
 
 // Of a key whose namespace is held here.
 crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on);

@@ -83,7 +83,8 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement,
                              .survives_region = placement.survives == topology::Survives::kRegion,
                              .log_bytes_max = local::BudgetOf(topology.limits, space),
                              .streams_pages = ring_.Supports(Capability::kPageStreams),
-                             .echoes_beats = ring_.Supports(Capability::kLargeCommands)};
+                             .echoes_beats = ring_.Supports(Capability::kLargeCommands),
+                             .serves_reads = ring_.Supports(Capability::kNearestReads)};
   for (const auto& [id, copies] : placement.replicas) {
     const topology::Region& region = *topology.FindRegion(id);
     settings.members[id] = region.name;

@@ -25,7 +25,29 @@ Bytes EncodeWrittenCommands(const std::string& space, std::vector<std::vector<By
   return Encode(written);
 }
 
+// No copy reaches what a damaged ticket needs.
+homelog::Position PositionNeededBy(const api::Transact& step) {
+  if (step.ticket.needs.empty()) return {};
+  const Result<homelog::Position> needed = Decode<homelog::Position>(step.ticket.needs);
+  return needed ? *needed : homelog::Position{{{UINT64_MAX}}};
+}
+
 }  // namespace
+
+// A log of a later term has the entry too, unless a failover has undone it for good.
+bool LoggedRequest::HasWritesFor(const api::Transact& step) {
+  return copy_.state().last.at >= PositionNeededBy(step);
+}
+
+LoggedRequest::Showing LoggedRequest::ShowingFor(Moment now, const api::Transact& step) {
+  const homelog::State& own = copy_.state();
+  if (!api::IsNearestRead(step) || !copy_.is_readable() ||
+      !member_.memory().MayShow(now.monotonic, own) || rows_.Read(homelog::DoubtRow())) {
+    return Showing::kNever;
+  }
+  if (HasWritesFor(step)) return Showing::kNow;
+  return PositionNeededBy(step).term == own.promised ? Showing::kSoon : Showing::kNever;
+}
 
 std::optional<api::ClientAnswer> LoggedRequest::Refusal(Moment now) {
   if (!copy_.is_readable()) return api::HomeRedirect({}, "the state of its log is damaged");
@@ -46,13 +68,17 @@ void LoggedRequest::Log(Moment now, const std::string& space, types::HomeSlot& s
   types::HomeEffects& effects = slot.effects();
   effects.placement = placement_;
   Bytes commands = EncodeWrittenCommands(space, std::exchange(effects.writes, {}));
-  homelog::Logged logged = member_.Log(now, copy_, std::move(changes), std::move(commands));
+  homelog::Logged logged = api::IsNearestRead(step) && HasWritesFor(step)
+                               ? member_.LogNearestRead(copy_.state())
+                               : member_.Log(now, copy_, std::move(changes), std::move(commands));
   // The answer to a probe belongs to the try that waits.
   if (logged.awaits && !effects.wait && !effects.renewed)
     logged.request = Encode(step.ticket) + space;
   effects.logged = std::make_shared<homelog::Logged>(std::move(logged));
   rows_.MoveWritesTo(decided);
-  api::MarkHome(decided.decision.result, member_.memory().settings.self);
+  const homelog::Settings& settings = member_.memory().settings;
+  api::MarkHome(decided.decision.result, settings.self,
+                settings.serves_reads ? Encode(copy_.state().last.at) : Bytes());
 }
 
 }  // namespace meridian::node

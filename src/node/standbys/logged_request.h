@@ -18,6 +18,13 @@ class LoggedRequest {
                 const topology::Topology& topology, PlacementId placement)
       : member_(member), placement_(placement), rows_(rows, topology, placement), copy_(rows_) {}
 
+  enum class Showing : std::uint8_t {
+    kNever,
+    kSoon,  // It only lacks entries of the client, which are on their way.
+    kNow,
+  };
+  // Says when this region can answer a nearest read as a standby.
+  Showing ShowingFor(Moment now, const api::Transact& step);
   // Returns nothing if this region may run the request.
   std::optional<api::ClientAnswer> Refusal(Moment now);
   // Adds the slot's rows to the decision if the step writes, and with them their entry.
@@ -25,6 +32,8 @@ class LoggedRequest {
            local::RangeDecision& decided);
 
  private:
+  bool HasWritesFor(const api::Transact& step);
+
   const homelog::Member& member_;
   const PlacementId placement_;
   CopyRows rows_;

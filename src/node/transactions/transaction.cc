@@ -151,6 +151,21 @@ local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& r
       });
 }
 
+local::RangeDecision ReadWithoutOrder(Moment now, const api::Transact& transact,
+                                      const crdt::RowKey& key, const OwnCopy& copy,
+                                      bool has_waited) {
+  const topology::Ring& ring = copy.replica.ring();
+  TransactionSlot slot({.copy = copy.rows,
+                        .ring = ring,
+                        .minter = copy.replica.minter(),
+                        .space = *ring.topology().FindNamespace(key.space),
+                        .slot = SlotOf(key.key),
+                        .now = now.wall,
+                        .has_waited = has_waited,
+                        .usage = {api::LimitsIn(ring, copy.options.memory_bytes)}});
+  return slot.Decide(copy.options.interpreter(transact, now, slot));
+}
+
 api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {
   const bool has_run =
       outcome.status == local::BatchStatus::kDone || outcome.status == local::BatchStatus::kNotMet;

@@ -9,6 +9,7 @@
 #include "api/command.h"
 #include "local/membership/shortage.h"
 #include "local/ordered/ordered_batch.h"
+#include "local/replica/local_rows.h"
 #include "local/replica/minter.h"
 #include "node/requests/machine_options.h"
 #include "topology/ring.h"
@@ -25,6 +26,16 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
 // come, its outcome says that it has only read.
 local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& ring,
                                 local::Minter& minter, std::function<bool(types::OpenKey&)> is_due);
+
+struct OwnCopy {
+  local::Replica& replica;
+  local::LocalRows& rows;
+  const RingNodeOptions& options;
+};
+// Runs a step that only reads, once and at once.
+local::RangeDecision ReadWithoutOrder(Moment now, const api::Transact& transact,
+                                      const crdt::RowKey& key, const OwnCopy& copy,
+                                      bool has_waited);
 
 // Moves the result out of the outcome.
 api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome);

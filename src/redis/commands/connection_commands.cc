@@ -219,6 +219,18 @@ void KeepSession(Call& call) {
   session.empty() ? call.reply.Null() : call.reply.Text(session);
 }
 
+void ChooseReads(Call& call) {
+  std::optional<bool>& nearest = call.client->reads_nearest;
+  if (call.words.size() == 1)
+    return call.reply.Text(!nearest ? "default" : *nearest ? "nearest" : "ordered");
+  const bool is_nearest = IsWord(call.words[1], "nearest");
+  const bool is_default = IsWord(call.words[1], "default");
+  if (call.words.size() > 2 || !(is_nearest || is_default || IsWord(call.words[1], "ordered")))
+    return call.reply.Error("ERR MERIDIAN.READS takes one of NEAREST, ORDERED and DEFAULT");
+  nearest = is_default ? std::nullopt : std::optional(is_nearest);
+  call.reply.Ok();
+}
+
 void Heed(Call& call) {
   const bool is_switch = IsWord(call.words[2], "on") || IsWord(call.words[2], "off");
   is_switch ? call.reply.Ok() : call.reply.Error(kSyntax);
@@ -277,6 +289,8 @@ constexpr RedisCommand kConnectionCommands[] = {
      kRunsInside},
     {"hello", -1, Use::kConnection, 0, 0, 0, Hello, "connection", "Handshakes with the server.", "",
      kBeforeAuth | kNoMulti | kHasSecrets | kAtSentinel},
+    {"meridian.reads", -1, Use::kConnection, 0, 0, 0, ChooseReads, "connection",
+     "Chooses or returns where the connection's reads run.", "see Nearest reads", kNoMulti},
     {"meridian.session", -1, Use::kConnection, 0, 0, 0, KeepSession, "connection",
      "Starts, resumes or returns a read-your-writes session.", "see Sessions",
      kNoMulti | kHasSecrets},

@@ -70,8 +70,9 @@ void CountFallback(const Call& call, Fallback why) {
 }
 
 // A command that can fall back does not wait for a majority longer than any other request.
-api::Transact StepOf(const Call& call, std::shared_ptr<Program> program, bool may_fall_back) {
-  api::Transact step = StepFor(call, std::move(program));
+api::Transact StepOf(const Call& call, std::shared_ptr<Program> program, std::size_t place,
+                     bool may_fall_back) {
+  api::Transact step = StepFor(call, std::move(program), place);
   if (may_fall_back) step.options.timeout_ms = 0;
   return step;
 }
@@ -142,7 +143,7 @@ void SendStep(Call& call) {
   const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
   const bool may_fall_back = WorksWithoutMajority(call);
   std::vector<api::Command> step;
-  step.emplace_back(StepOf(call, call.LendWords(followers), may_fall_back));
+  step.emplace_back(StepOf(call, call.LendWords(followers), 0, may_fall_back));
   call.takes_failures = true;
   call.Ask(std::move(step), [followers](Call& answered) { OnStep(answered, followers); });
 }
@@ -162,15 +163,20 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   }
 
   void Send(Call& call) {
+    const auto program = std::make_shared<Program>();
+    program->units.resize(parts_.size());
     std::vector<api::Command> steps;
-    for (const std::vector<std::size_t>& places : parts_) {
-      auto program = std::make_shared<Program>();
-      std::vector<std::vector<Bytes>>& commands = program->commands;
-      for (const std::size_t place : places) {
-        if (commands.empty() || is_mget_) commands.push_back({call.words[0]});
+    steps.reserve(parts_.size());
+    for (std::size_t part = 0; part < parts_.size(); ++part) {
+      std::vector<std::vector<Bytes>>& commands = program->units[part].commands;
+      for (const std::size_t place : parts_[part]) {
+        if (commands.empty() || is_mget_) {
+          commands.emplace_back().reserve(1 + step_);
+          commands.back().push_back(call.words[0]);
+        }
         AppendKey(call, place, commands.back());
       }
-      steps.emplace_back(StepOf(call, std::move(program), WorksWithoutMajority(call)));
+      steps.emplace_back(StepOf(call, program, part, WorksWithoutMajority(call)));
     }
     call.takes_failures = true;
     call.Ask(std::move(steps), [self = shared_from_this()](Call& done) { self->OnSteps(done); });
@@ -277,7 +283,7 @@ void Dispatch(Call& call) {
   }
   // A PUBLISH that follows nothing need not go to the home.
   if (JoinsHomeStep(call) && !call.command->Has(kPublishes)) return RunAtHome(call);
-  if (SharedSlotOf(call)) return SendStep(call);
+  if (call.shared_slot || SharedSlotOf(call)) return SendStep(call);
   const Runner& run = call.command->run;
   if (run.start != nullptr) return run.start(call);
   if (!IsForSequencer(call) || IsMalformed(call)) {

@@ -2,7 +2,7 @@
 // partition, and is atomic there.
 //
 //     INCR a                   one step at the sequencer
-//     SET {u}a 1, GET {u}b     one step, if they follow each other in a pipeline
+//     SET {u}a 1, GET {u}b     one step, if they are in one pipeline
 //     DEL a b                  a step for each slot, side by side
 //     SUNION a b               in parts, on rows from quorum requests
 //
@@ -23,7 +23,7 @@ namespace meridian::redis {
 // after it.
 void Dispatch(Call& call);
 
-// The slot of a call that can share a step with its neighbours in a pipeline.
+// The slot of a call that can share a step with others of its pipeline.
 std::optional<std::uint16_t> SharedSlotOf(const Call& call);
 
 }  // namespace meridian::redis

@@ -37,7 +37,7 @@ Call& MemberOf(Call& call, std::size_t place) {
 }
 
 // Puts each script into the list once, and its place there into the command.
-void MoveScriptsOut(const Call& call, api::HomeUnit& unit, std::vector<Bytes>& scripts) {
+void MoveScriptsOut(const Call& call, api::Unit& unit, std::vector<Bytes>& scripts) {
   std::size_t bytes = 0;  // Beyond the limit, the node refuses all of it.
   for (std::vector<Bytes>& words : unit.commands) {
     if (!FindCommand(words[0])->Has(kScript) || bytes > kLargestLimits.word_bytes()) continue;
@@ -51,8 +51,8 @@ void MoveScriptsOut(const Call& call, api::HomeUnit& unit, std::vector<Bytes>& s
   }
 }
 
-api::HomeUnit UnitOf(const Call& call) {
-  api::HomeUnit unit{.is_transaction = IsTransaction(call)};
+api::Unit UnitOf(const Call& call) {
+  api::Unit unit{.is_transaction = IsTransaction(call)};
   if (!call.queued) {
     unit.commands.push_back(call.words);
   } else {
@@ -244,21 +244,28 @@ void AskHome(Call& call, api::Transact step, SentToHome sent) {
 }
 
 void RenewWait(Call& call, std::uint64_t probe, HomeWait wait) {
-  const api::HomeProgram program{.task = api::HomeTask::kRenew, .cursor = probe};
+  const api::Program program{.task = api::HomeTask::kRenew, .cursor = probe};
   api::Transact step = api::HomeStepOf(call.database.space, program, false, wait.key);
   step.options.timeout_ms = kProbePatienceMs;
   AskHome(call, std::move(step), {{false}, call.now.monotonic, std::move(wait)});
 }
 
+bool AllMayReadNearest(Call& call, std::size_t members) {
+  for (std::size_t place = 0; place < members; ++place) {
+    if (!MayReadNearest(MemberOf(call, place))) return false;
+  }
+  return true;
+}
+
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
-  api::HomeProgram program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
+  api::Program program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
   program.waited_ms = WaitedMsOf(call);
   program.audited_flushes = wait.audited_flushes;
   const bool is_probe = task == api::HomeTask::kProbe;
   std::vector<bool> writes;
   std::size_t bytes = 0;
   for (std::size_t place = 0; place <= (is_probe ? 0 : call.followers.size()); ++place) {
-    api::HomeUnit unit = UnitOf(MemberOf(call, place));
+    api::Unit unit = UnitOf(MemberOf(call, place));
     const std::size_t earlier_scripts = program.names.size();
     MoveScriptsOut(MemberOf(call, place), unit, program.names);
     for (const Bytes& script : std::span(program.names).subspan(earlier_scripts))
@@ -279,9 +286,10 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   const auto& first = program.units[0].commands;
   const std::vector<ByteView> keys =
       first.empty() ? std::vector<ByteView>() : KeysOf(*FindCommand(first[0][0]), first[0]);
-  api::Transact step =
-      api::HomeStepOf(call.database.space, program, std::ranges::count(writes, true) != 0,
-                      keys.empty() ? ByteView() : keys[0]);
+  const Bytes key(keys.empty() ? ByteView() : keys[0]);
+  api::Transact step = api::HomeStepOf(call.database.space, std::move(program),
+                                       std::ranges::count(writes, true) != 0, key);
+  if (!step.writes && AllMayReadNearest(call, writes.size())) step.options.level = api::Level::kOne;
   if (is_probe) step.options.timeout_ms = kProbePatienceMs;
   const auto& blocked_count = call.around->blocked_count;
   SentToHome sent{std::move(writes), call.now.monotonic, std::move(wait),
@@ -311,7 +319,7 @@ void RunAtHome(Call& call) {
   SendToHome(call, api::HomeTask::kUnits);
 }
 
-api::Transact HomeTaskOf(const Database& database, const api::HomeProgram& task) {
+api::Transact HomeTaskOf(const Database& database, const api::Program& task) {
   return api::HomeStepOf(database.space, task, task.task == api::HomeTask::kFlush);
 }
 

@@ -24,7 +24,7 @@ bool JoinsHomeStep(const Call& call);
 void RunAtHome(Call& call);
 
 // Returns a step for a task that is no command. Its result has numbers unless it has failed.
-api::Transact HomeTaskOf(const Database& database, const api::HomeProgram& task);
+api::Transact HomeTaskOf(const Database& database, const api::Program& task);
 std::optional<api::HomeResult> ResultOfHomeTask(const api::ClientAnswer& answer);
 
 }  // namespace meridian::redis

@@ -24,12 +24,12 @@ class SlicedCommand : public std::enable_shared_from_this<SlicedCommand> {
     const Words words(call.words);
     const Words items =
         words.subspan(next_, std::min(items_ * words_per_item_, words.size() - next_));
-    auto program = std::make_shared<Program>();
+    Unit unit;
     std::vector<Bytes>& slice =
-        program->commands.emplace_back(words.begin(), words.first(first_).end());
+        unit.commands.emplace_back(words.begin(), words.first(first_).end());
     slice.insert(slice.end(), items.begin(), items.end());
     std::vector<api::Command> step;
-    step.emplace_back(StepFor(call, std::move(program)));
+    step.emplace_back(TransactOf(call, std::move(unit)));
     call.takes_failures = true;
     call.Ask(std::move(step), [self = shared_from_this()](Call& done) { self->OnStep(done); });
   }

@@ -44,7 +44,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     replies_.resize(commands_.size());
   }
 
-  void RunAsOne(Call& call, Program watching) {
+  void RunAsOne(Call& call, Unit watching) {
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < commands_.size(); ++i) {
       if (SlotAt(i)) places.push_back(i);
@@ -98,18 +98,18 @@ class Execution : public std::enable_shared_from_this<Execution> {
     return steps;
   }
 
-  void Send(Call& call, const Program& watching, std::vector<Places> steps) {
+  void Send(Call& call, const Unit& watching, std::vector<Places> steps) {
     std::vector<api::Command> transactions;
     std::size_t script_bytes = 0;  // beyond the limit the node refuses all of it
     for (const Places& places : steps) {
-      Program program = watching;
+      Unit unit = watching;
       for (const std::size_t place : places) {
-        program.commands.push_back(commands_[place]);
+        unit.commands.push_back(commands_[place]);
         if (call.around->scripts == nullptr || script_bytes > kLargestLimits.word_bytes()) continue;
-        call.around->scripts->Resolve(program.commands.back(), IsReadOnly(*call.client));
-        script_bytes += program.commands.back()[1].size();
+        call.around->scripts->Resolve(unit.commands.back(), IsReadOnly(*call.client));
+        script_bytes += unit.commands.back()[1].size();
       }
-      transactions.emplace_back(TransactOf(call, std::move(program)));
+      transactions.emplace_back(TransactOf(call, std::move(unit)));
       if (script_bytes > kLargestLimits.word_bytes()) break;  // The other steps follow later.
     }
     call.Ask(std::move(transactions),
@@ -184,7 +184,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
 };
 
 void Execute(Call& call) {
-  Program watching;
+  Unit watching;
   for (const auto& one : call.queued->watched) {
     if (one->space != call.database.space)
       return call.Fail("EXECABORT keys of another database are watched");

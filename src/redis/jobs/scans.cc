@@ -99,8 +99,7 @@ void ReadAllKeys(Call& call, api::ListKeys list, std::function<bool(Call&, api::
 // The same for a home, which matches the pattern itself.
 void ReadKeysOfHome(Call& call, std::uint64_t cursor,
                     std::function<bool(Call&, api::KeyPage&)> take, Call::Then then) {
-  const api::HomeProgram list{
-      .task = api::HomeTask::kList, .names = {call.words[1]}, .cursor = cursor};
+  const api::Program list{.task = api::HomeTask::kList, .names = {call.words[1]}, .cursor = cursor};
   call.Ask({HomeTaskOf(call.database, list)},
            [take = std::move(take), then = std::move(then)](Call& asked) mutable {
              std::optional<api::HomeResult> result = ResultOfHomeTask(asked.answers[0]);

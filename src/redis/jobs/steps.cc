@@ -21,13 +21,23 @@ bool IsOneSlot(const std::vector<ByteView>& keys) {
   return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
 }
 
-api::Transact StepFor(const Call& call, std::shared_ptr<Program> program) {
-  program->space = call.database.space;
+bool MayReadNearest(const Call& call) {
+  const RedisCommand& command = *call.command;
+  return call.database.reads_nearest &&
+         (command.use == Use::kReads || command.use == Use::kAllKeys) &&
+         command.multi_role == MultiRole::kQueued && !command.Has(kScript) && !command.Has(kBlocks);
+}
+
+api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::size_t place) {
   program->is_resp3 = call.reply.resp() == Resp::k3;
-  for (const std::vector<Bytes>& words : program->commands) {
-    program->may_publish |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
+  for (const std::vector<Bytes>& words : program->units[place].commands) {
+    program->may_use_all |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
   }
-  return TransactOf(std::move(program));
+  api::Transact step = TransactOf(call.database.space, std::move(program), place);
+  const auto follows_nearest = [](const Call* follower) { return MayReadNearest(*follower); };
+  if (!step.writes && MayReadNearest(call) && std::ranges::all_of(call.followers, follows_nearest))
+    step.options.level = api::Level::kOne;
+  return step;
 }
 
 void RunAsOneStep(Call& call) {

@@ -10,11 +10,13 @@ namespace meridian::redis {
 inline constexpr ByteView kCrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
 
 bool IsOneSlot(const std::vector<ByteView>& keys);
-// Gives the program the call's space, protocol and rights, and returns its step. Requires commands
-// to which nothing is objected.
-api::Transact StepFor(const Call& call, std::shared_ptr<Program> program);
-inline api::Transact TransactOf(const Call& call, Program program) {
-  return StepFor(call, std::make_shared<Program>(std::move(program)));
+// Whether one copy may answer the call, outside the order of its keys.
+bool MayReadNearest(const Call& call);
+// Gives the program the call's protocol and rights, and returns the step of the unit at that place.
+// Requires commands to which nothing is objected.
+api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::size_t place = 0);
+inline api::Transact TransactOf(const Call& call, Unit unit) {
+  return StepFor(call, api::ProgramOf(std::move(unit)));
 }
 
 // Whether its token may write to all namespaces.

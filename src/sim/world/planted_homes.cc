@@ -19,8 +19,8 @@ redis::HomeReceipt LastReceiptOf(const api::Transact& step, types::HomeSlot& hom
   return redis::ReadReceipt(home, ReceiptRowOf(step, home)).value();
 }
 
-api::HomeProgram HomeProgramOf(const api::Transact& step) {
-  return OrStop(Decode<api::HomeProgram>(step.program));
+api::Program HomeProgramOf(const api::Transact& step) {
+  return step.commands ? *step.commands : OrStop(Decode<api::Program>(step.program));
 }
 
 // `is_dropped` gets the stored key and the new value of each row that a sweep has written.
@@ -82,12 +82,12 @@ api::ClientAnswer RunAsIfUndelivered(const api::Transact& step, Moment now,
 api::ClientAnswer RunWithBlindProbes(const api::Transact& step, Moment now,
                                      types::OrderedSlot& slot) {
   if (slot.home() == nullptr) return RunSimProgram(step, now, slot);
-  api::HomeProgram program = HomeProgramOf(step);
+  api::Program program = HomeProgramOf(step);
   if (program.task == api::HomeTask::kProbe && program.units.at(0).commands.at(0).back() == "0") {
     program.units[0].commands[0] = {"BLPOP", "nothing", "0"};
   }
   api::Transact altered = step;
-  altered.program = Encode(program);
+  altered.commands = std::make_shared<api::Program>(std::move(program));
   return RunSimProgram(altered, now, slot);
 }
 

@@ -21,11 +21,11 @@ bool RunsStepwise(const SimCluster& cluster) {
 
 // Whether this is the step of a single command that would run in parts if it were too large.
 bool MayRunInParts(const api::Command& command) {
-  const auto* const step = api::WriteIn<api::Transact>(std::get<api::KeyCommand>(command));
+  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  const auto* const step = on_key == nullptr ? nullptr : api::WriteIn<api::Transact>(*on_key);
   if (step == nullptr) return false;
-  const redis::Program& program = *step->commands;
-  return program.commands.size() == 1 &&
-         !redis::FindCommand(program.commands[0][0])->Has(redis::kOneStep);
+  const std::vector<RedisWords>& commands = step->unit->commands;
+  return commands.size() == 1 && !redis::FindCommand(commands[0][0])->Has(redis::kOneStep);
 }
 
 }  // namespace
@@ -66,7 +66,8 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
            .partition_bits = topology.partition_bits,
            .is_home = is_home,
            .publishes_everywhere = is_home,
-           .keyspace_events = space.keyspace_events});
+           .keyspace_events = space.keyspace_events,
+           .reads_nearest = space.read_level == topology::ReadLevel::kOne});
     }
     return databases;
   };
@@ -105,7 +106,14 @@ void RedisConnection::Send(const std::vector<RedisWords>& commands, Replied repl
 }
 
 void RedisConnection::Advance() {
-  for (const redis::Conversation::Request& request : conversation_.TakeRequests()) Ask(request);
+  for (const redis::RequestGroup& group : redis::GroupRequests(conversation_.TakeRequests())) {
+    ++requests_;
+    if (group.requests.size() > 1 && !RunsStepwise(cluster_)) {
+      AskTogether(group);
+    } else {
+      for (const redis::Conversation::Request& request : group.requests) Ask(request);
+    }
+  }
   const topology::Topology& topology = cluster_.topology();
   const bool is_of_home = topology.HomeOf(*topology.FindNamespace(options_.spaces[0])) != nullptr;
   is_of_home ? Write() : Deliver(conversation_.TakeReplies());
@@ -153,18 +161,32 @@ void RedisConnection::OnAnswer(const redis::Conversation::Request& request,
   Advance();
 }
 
+void RedisConnection::LimitBeginning(api::Command& command) const {
+  if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {
+    api::OnKeyOf(*on_key).options.begin_by_us =
+        PeerClock::Told(cluster_.at(node_).ClockAt(cluster_.now() + options_.patience));
+  }
+}
+
+void RedisConnection::AskTogether(const redis::RequestGroup& group) {
+  for (const auto& part : group.exchange->parts) LimitBeginning(part->command);
+  cluster_.at(node_).Serve(
+      {{}, {}, group.exchange}, [this, self = shared_from_this(), group](const Bytes& body) {
+        if (is_closed_) return;
+        redis::AnswerGroup(conversation_, cluster_.at(node_).Now(), group, body);
+        Advance();
+      });
+}
+
 void RedisConnection::Ask(const redis::Conversation::Request& request) {
   api::Command command = request.exchange->command;
   const auto answered = [self = shared_from_this(), request](const api::ClientAnswer& answer) {
     self->OnAnswer(request, answer);
   };
-  if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {
-    api::OnKeyOf(*on_key).options.begin_by_us =
-        PeerClock::Told(cluster_.at(node_).ClockAt(cluster_.now() + options_.patience));
-    if (RunsStepwise(cluster_) && MayRunInParts(command)) {
-      cluster_.queue().After({}, [answered] { answered({.status = api::Status::kTooLarge}); });
-      return;
-    }
+  LimitBeginning(command);
+  if (RunsStepwise(cluster_) && MayRunInParts(command)) {
+    cluster_.queue().After({}, [answered] { answered({.status = api::Status::kTooLarge}); });
+    return;
   }
   cluster_.Ask(node_, command, answered);
 }

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "redis/conversation.h"
+#include "redis/request_groups.h"
 #include "sim/world/redis_wire.h"
 #include "sim/world/sim_cluster.h"
 
@@ -56,12 +57,15 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
   // Whether replies are outstanding and can still come.
   bool IsWaiting() const { return replies_ < commands_ && !IsBroken(); }
   ProcessId node() const { return node_; }
+  std::size_t requests() const { return requests_; }  // It has made so many of its node.
 
  private:
   redis::Surroundings MakeSurroundings() const;
   void Advance();
   void Deliver(ByteView replies);
   void Write();
+  void LimitBeginning(api::Command& command) const;
+  void AskTogether(const redis::RequestGroup& group);
   void Ask(const redis::Conversation::Request& request);
   void OnAnswer(const redis::Conversation::Request& request, const api::ClientAnswer& answer);
   void Settle(const std::vector<api::SettlePops>& all);
@@ -75,6 +79,7 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
   Replied replied_;
   std::size_t commands_ = 0;  // Both count within the current pipeline.
   std::size_t replies_ = 0;
+  std::size_t requests_ = 0;
   bool asks_again_ = false;
   bool is_writing_ = false;
   bool is_closed_ = false;

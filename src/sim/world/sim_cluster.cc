@@ -10,6 +10,7 @@
 #include "sim/world/planted_health.h"
 #include "sim/world/planted_homes.h"
 #include "sim/world/planted_programs.h"
+#include "sim/world/planted_reads.h"
 #include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
@@ -50,6 +51,9 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideGaps: return HideGaps;
     case Plant::kHideHealth: return HideHealth;
     case Plant::kUnfitStandbys: return CallStandbysUnfit;
+    case Plant::kNeedNoDots: return NeedNoDots;
+    case Plant::kNeedNoEntries: return NeedNoEntries;
+    case Plant::kFreshStandbys: return PostdatePulses;
     default: return nullptr;
   }
 }

@@ -104,6 +104,10 @@ enum class Plant {
   kHideHealth,     // nodes do not tell their peers what ails them
   kHideProblems,   // nodes do not tell the operator
   kUnfitStandbys,  // a home takes all its standbys for low on space
+  // These are bugs of nearest reads (planted_reads.h).
+  kNeedNoDots,     // a sequencer tells that any copy shows a write
+  kNeedNoEntries,  // a home tells that any standby shows a write
+  kFreshStandbys,  // a standby never finds itself too far behind
 };
 
 // How the system of a run begins.

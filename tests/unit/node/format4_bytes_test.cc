@@ -56,10 +56,10 @@ class Format4BytesTest : public testing::Test {
 };
 
 TEST_F(Format4BytesTest, RequestsToAHome) {
-  const api::HomeUnit unit{true, {{"LPOP", "q"}}, {"w"}, {7}};
-  const api::HomeProgram program{api::HomeTask::kFlush, true, false, {unit}, 300, {"s"}, 9, {"db"}};
+  const api::Unit unit{true, {{"LPOP", "q"}}, {"w"}, {7}};
+  const api::Program program{api::HomeTask::kFlush, true, false, {unit}, 300, {"s"}, 9, {"db"}};
   ExpectStruct("home_program", program);
-  api::Transact step = api::HomeStepOf("db", api::HomeProgram{}, true, "q");
+  api::Transact step = api::HomeStepOf("db", api::Program{}, true, "q");
   step.ticket = {process_, 4, 300, 6, 7, 8};
   ExpectBytes("transact_with_ticket", api::EncodeKeyCommand(api::WriteCommand(step)));
   const api::HomeUnitResult done{{"+OK"}, {7}, true, {{"body", 2}}};
@@ -139,8 +139,9 @@ TEST_F(Format4BytesTest, CountsOfKeys) {
 }
 
 TEST_F(Format4BytesTest, TheRoomForReplies) {
+  const api::Unit unit{.commands = {{"GET", "k"}}, .watched = {"w"}, .digests = {7}};
   ExpectBytes("program_with_room",
-              api::EncodeProgram({"db", true, {"w"}, {7}, {{"GET", "k"}}, true}, 300));
+              api::EncodeSlotProgram("db", {.is_resp3 = true, .may_use_all = true}, unit, 300));
   ExpectBytes("wanted_room", api::EncodeResult({.wanted_room = 300}));
 }
 

@@ -128,7 +128,7 @@ TEST_F(ReplyRoomTest, AStepThatAnOlderSequencerCannotReadIsSentAgainWithoutItsRo
   const auto room_of = [](const Conversation::Request& request) {
     const auto command = std::get<api::KeyCommand>(
         *api::DecodeCommand(api::EncodeCommand(request.exchange->command)));
-    return Decode<Program>(api::WriteIn<api::Transact>(command)->program).value().room;
+    return api::DecodeSlotProgram(api::WriteIn<api::Transact>(command)->program).value().room;
   };
   conversation->Receive(node.now(), "INCR n\r\n");
   const Conversation::Request first = conversation->TakeRequests().at(0);

@@ -57,7 +57,7 @@ TEST_F(TypedStepsTest, FailuresAreToldApart) {
 
 // A sequencer of release 0.3 runs these too.
 TEST_F(TypedStepsTest, AStepIsWhatARedisClientWouldSend) {
-  const Program same{.commands = {{"zincrby", "board", "5", "b"}, {"zscore", "board", "b"}}};
+  const Unit same{.commands = {{"zincrby", "board", "5", "b"}, {"zscore", "board", "b"}}};
   EXPECT_EQ(api::EncodeKeyCommand(api::AddToScoreStep(board_, "b", "5")),
             api::EncodeKeyCommand(TransactOf("first", same)));
 }

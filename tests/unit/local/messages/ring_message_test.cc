@@ -243,7 +243,19 @@ std::map<std::string, RingMessage> OrderExamples() {
 
 std::map<std::string, RingMessage> HealthExamples() {
   const Health health{DiskRoom::kScarce, false, true, true, true};
-  return {{"addressed_bundle", Bundle{{"one"}, {7}}},
+  crdt::SeenVector dots;
+  dots.Add({kB, 3});
+  const Attempt attempt{{{2}, 8}, 5000, false};
+  return {{"forward_format5", Forward{7, "get", 9, {1000, 500}, {.needs = {dots}}}},
+          {"forwarded_format5", Forwarded{7, "ok", {dots}}},
+          {"forward_group", ForwardGroup{9,
+                                         300,
+                                         {1000, 500},
+                                         {{{{1}, {5}}, {{2}, 6}}},
+                                         {{7, "get", 0, {}, {}, {dots}},
+                                          {8, "set", 4000, ReplicaReport{{299, kB}}, attempt}}}},
+          {"forwarded_group", ForwardedGroup{9, {{{7, "a"}}, {{8, "ok", {dots}}}}}},
+          {"addressed_bundle", Bundle{{"one"}, {7}}},
           {"live_gossip_format5",
            LiveGossip{false, {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, health}}, true}}};
 }
@@ -397,6 +409,7 @@ TEST(MessagesTest, LivesThatLeaveNoNumbersAboveThemAreCorrupt) {
 // Without the last field that a format has added, a message is a whole one of the format before.
 std::size_t SizeInEarlierFormat(RingMessage message) {
   if (auto* const forward = std::get_if<Forward>(&message)) forward->for_sequencer = {};
+  if (auto* const answer = std::get_if<Forwarded>(&message)) answer->needs = {};
   if (auto* const call = std::get_if<VoteCall>(&message)) call->vote.chain = {};
   if (auto* const call = std::get_if<BarrierCall>(&message)) call->scope = {};
   if (auto* const bundle = std::get_if<Bundle>(&message)) bundle->addressee = {};

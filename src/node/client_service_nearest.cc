@@ -1,0 +1,75 @@
+// The part of ClientService that decides where a nearest read of merged data runs.
+//
+//     this node's copy has its clients' writes      here
+//     this node has no copy                         at the sequencer, which is told what it needs
+//     anything else                                 in order, as any other read
+
+#include <algorithm>
+#include <utility>
+
+#include "local/ordered/slot_reports.h"
+#include "node/client_service.h"
+
+namespace meridian::node {
+
+// A disk that takes no copies falls behind for as long as it is full.
+bool ClientService::MayReadOwnCopy(const Waiting& waiting, const KeyRequest& request) const {
+  if (!coordinator_.IsReady() || !own_writes_.HasFilledCopy(request.partition) ||
+      !coordinator_.replica().TakesCopies() || forwarder_.HasFitterPrimary(request)) {
+    return false;
+  }
+  if (!std::holds_alternative<Peer>(waiting.origin))
+    return own_writes_.AreHeld(request.partition, waiting.noted.value().slot);
+  const std::optional<crdt::SeenVector>& needed = waiting.needs.dots;
+  return needed && coordinator_.replica().log().Seen(request.partition).Covers(*needed);
+}
+
+bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& request,
+                                std::optional<Duration> left) {
+  using Outcome = NearestReads::Outcome;
+  if (!request.options().session.empty()) return false;
+  api::ClientAnswer answer;
+  const Outcome outcome = MayReadOwnCopy(waiting, request)
+                              ? nearest_.Run(now, request, waiting.nearest, answer)
+                              : Outcome::kGivenUp;
+  if (outcome == Outcome::kAnswered) {
+    CountUse(now, request);
+    Tell(waiting, std::move(answer), {}, {});
+  } else if (outcome == Outcome::kLater) {
+    const std::uint64_t id = tickets_.Next();
+    waiting.deadline = now.monotonic + std::min(left.value_or(Duration{}), options_.timeout_max);
+    nearest_.Park(now.monotonic, {id, CommandOf(std::move(request))}, waiting.nearest);
+    requests_.emplace_hint(requests_.end(), id, std::move(waiting));
+  } else if (!left) {
+    ++nearest_passed_on_;
+    if (!request.list->IsPrimary(Self()))
+      request.needs = own_writes_.NeedsOf(request.partition, waiting.noted.value().slot);
+  }
+  return outcome != Outcome::kGivenUp;
+}
+
+// Each is admitted anew, because the ring or this copy may have changed.
+void ClientService::ResumeNearest(Moment now) {
+  while (std::optional<NearestReads::Parked> read = nearest_.TakeNext()) {
+    Waiting waiting = std::move(requests_.extract(read->id).mapped());
+    std::optional<Duration> left;
+    if (std::holds_alternative<Peer>(waiting.origin))
+      left = std::max(waiting.deadline - now.monotonic, Duration{});
+    Admit(now, std::move(waiting), std::move(read->command), left);
+  }
+}
+
+local::NeededDots ClientService::NoteSuccess(const Waiting& waiting) {
+  const OwnWrites::Request& request = waiting.noted.value();
+  if (!std::holds_alternative<Peer>(waiting.origin)) {
+    own_writes_.OnRanHere(request);
+    return {};
+  }
+  if (!request.is_step || !ring_.Supports(Capability::kNearestReads) ||
+      !own_writes_.HasFilledCopy(request.partition)) {
+    return {};
+  }
+  return {local::UnsettledDots(coordinator_.replica().log(), request.partition)};
+}
+
+}  // namespace meridian::node
