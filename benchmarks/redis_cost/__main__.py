@@ -3,6 +3,8 @@
   kvrocks   commands in turns with Kvrocks, as one primary and two replicas that sync each write:
             ratios of the CPU of all servers. conda-forge has it, as the package `kvrocks`.
   valkey    the same in turns with one Valkey that has `appendfsync always`
+  etcd      SET, GET and MGET in turns with three members of etcd, as gRPC calls. Its reads are
+            linearizable, or with --nearest serializable. conda-forge has it, as the package `etcd`.
   queues    a home in turns with that Kvrocks: LPUSH from 25 connections with BRPOP from 25 others,
             BullMQ, and the time in which a job reaches a waiting worker. Then it runs the default
             tests of redis-benchmark. A turn has a fixed number of jobs.
@@ -30,7 +32,7 @@ any of 10,000. An error or a nil in a reply fails the run. CPU counts only durin
   benchmarks/redis kvrocks --nearest --pipeline 16 --commands get,mget
   benchmarks/redis --baseline OLD/bin --commands set-p16,pipeline,multi
 
-Needs the ports of config/topologies, 7396 to 7399, and 7701 to 7733.
+Needs the ports of config/topologies, 7393 to 7399, and 7701 to 7733.
 Exit status: 0 measured, 1 a check has failed, 2 wrong usage.
 """
 
@@ -52,8 +54,8 @@ from tests.harness.servers import redis_server
 from tests.harness.usage import cpu_us
 
 from ..sandboxes import default_binaries
-from . import (large_keys, million_jobs, new_standby, queues, scripts, second_region, sorted_sets,
-               standbys, starved, systems, turns, workloads)
+from . import (etcd, large_keys, million_jobs, new_standby, queues, scripts, second_region,
+               sorted_sets, standbys, starved, systems, turns, workloads)
 
 PORT, REDIS_PORT, CALLS = 7631, 7399, 50_000
 LINES = b"""SET a 1 PX 50 NX|INCRBY a 5|APPEND a x|SETRANGE a 9 x|HSET h f 1|HINCRBYFLOAT h f .5|HRANDFIELD h -3|PEXPIRE h 9|SADD s 1 2
@@ -116,13 +118,14 @@ def command_names(text: str) -> list[str]:
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="benchmarks/redis", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("what", nargs="?", choices=("kvrocks", "valkey", "queues", "million", "standbys", "copy", "builds", "cpu", "script", "large", "sorted", "starved", "fuzz"), help="--baseline implies builds")
+    parser.add_argument("what", nargs="?", choices=("kvrocks", "valkey", "etcd", "queues", "million", "standbys", "copy", "builds", "cpu", "script", "large", "sorted", "starved", "fuzz"), help="--baseline implies builds")
     parser.add_argument("--seconds", type=int, default=600, help="of fuzzing")
     parser.add_argument("--rows", type=int, default=5_000_000, help="of the home that is copied (default 5,000,000)")
     parser.add_argument("--bin", default=default_binaries(), type=Path)
     parser.add_argument("--baseline", type=Path, metavar="DIR", help="the binaries of the other build")
     parser.add_argument("--kvrocks", default="kvrocks", metavar="PROGRAM", help="default: the one on PATH")
     parser.add_argument("--valkey", default="valkey-server", metavar="PROGRAM", help="default: the one on PATH")
+    parser.add_argument("--etcd", default="etcd", metavar="PROGRAM", help="default: the one on PATH")
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=3, help="of Meridian and of Kvrocks")
     parser.add_argument("--second-region", action="store_true", help="beside Kvrocks: another region overwrites the strings, 500 a second")
     parser.add_argument("--nearest", action="store_true", help="Meridian's namespace has `read_level: one`")
@@ -144,19 +147,24 @@ def arguments() -> argparse.Namespace:
         parser.error("--rows must be above 0")
     if told.second_region and told.what != "kvrocks":
         parser.error("only kvrocks takes --second-region")
-    if told.nearest and told.what not in ("kvrocks", "valkey", "builds"):
-        parser.error("only kvrocks, valkey and builds take --nearest")
+    if told.nearest and told.what not in ("kvrocks", "valkey", "etcd", "builds"):
+        parser.error("only kvrocks, valkey, etcd and builds take --nearest")
     if told.what == "starved" and told.nodes != 3:
         parser.error("starved needs three nodes")
     if told.what == "valkey" and not shutil.which(told.valkey):
         parser.error(f"{told.valkey} is not found: put conda-forge's valkey-server on PATH, or name it with --valkey")
+    if told.what == "etcd" and not shutil.which(told.etcd):
+        parser.error(f"{told.etcd} is not found: put conda-forge's etcd on PATH, or name it with --etcd")
+    if told.what == "etcd" and set(told.commands or ()) - set(etcd.COMMANDS):
+        parser.error(f"etcd has only these commands: {', '.join(etcd.COMMANDS)}")
     if told.what == "queues" and (told.commands or told.connections or told.turn_seconds or told.pipeline != 1):
         parser.error("queues takes none of --commands, --connections, --pipeline and --turn-seconds")
     if told.what in ("kvrocks", "queues") and not shutil.which(told.kvrocks):
         parser.error(f"{told.kvrocks} is not found: put conda-forge's kvrocks on PATH, or name it with --kvrocks")
     if subprocess.run([ROOT / "benchmarks/prepare", "redis", told.bin]).returncode != 0:
         raise SystemExit(2)
-    if told.what == "queues" and subprocess.run([ROOT / "scripts/install-dependencies", "bullmq"], stdout=sys.stderr).returncode != 0:
+    needs = {"queues": ["bullmq"], "etcd": ["--only", "python3-grpcio"]}.get(told.what)
+    if needs and subprocess.run([ROOT / "scripts/install-dependencies", *needs], stdout=sys.stderr).returncode != 0:
         raise SystemExit(2)
     for folder in filter(None, (told.bin, told.baseline)):
         if not (folder / "meridian").is_file():
@@ -199,6 +207,8 @@ def main() -> int:
             other, names = systems.kvrocks(told.kvrocks, told.nodes), workloads.BESIDE_KVROCKS
         elif told.what == "valkey":
             other, names = systems.valkey(told.valkey), workloads.BESIDE_KVROCKS
+        elif told.what == "etcd":
+            other, names = etcd.members(told.etcd, told.nodes, told.nearest), etcd.COMMANDS
         else:
             other, names = systems.meridian("baseline", told.baseline, port_shift=100, nodes=told.nodes), workloads.BESIDE_BASELINE
         count, seconds = (3, 0.8) if told.quick else (7, 3)

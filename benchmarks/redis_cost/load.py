@@ -5,13 +5,16 @@ neither send a MULTI nor spread its connections over the nodes.
 """
 
 import contextlib
+import functools
 import select
 import socket
-from typing import Iterator, Sequence
+from typing import Callable, Iterator, Sequence
 
 from tests.harness.checks import Failure
 
 PATIENCE_S = 60
+# It takes requests and the lines of replies to each, and returns the number of requests.
+Driver = Callable[[Iterator[bytes], int], int]
 
 
 @contextlib.contextmanager
@@ -61,3 +64,9 @@ def drive(links: Sequence[socket.socket], requests: Iterator[bytes], lines: int)
                     answered += 1
                     send_next(number)
     return answered
+
+
+@contextlib.contextmanager
+def redis_driver(ports: Sequence[int], count: int) -> Iterator[Driver]:
+    with connected(ports, count) as links:
+        yield functools.partial(drive, links)

@@ -4,7 +4,7 @@ import contextlib
 import re
 import tempfile
 from pathlib import Path
-from typing import Callable, Iterator, NamedTuple, Sequence
+from typing import Callable, ContextManager, Iterator, NamedTuple, Sequence
 
 from tests.harness import ROOT
 from tests.harness.checks import wait_until
@@ -13,7 +13,7 @@ from tests.harness.servers import redis_server, serving
 
 from ..sandboxes import measured_sandbox
 from . import second_region
-from .load import PATIENCE_S
+from .load import PATIENCE_S, Driver, redis_driver
 
 TOPOLOGY = ROOT / "config/topologies/one-region.yaml"
 HOME_TOPOLOGY = TOPOLOGY.with_name("one-region-home.yaml")
@@ -26,6 +26,7 @@ class System(NamedTuple):
     ports: Sequence[int]
     pids: Sequence[int]
     catch_up: Callable[[], None] = lambda: None
+    driver: Callable[[Sequence[int], int], ContextManager[Driver]] = redis_driver
 
 
 def with_nodes(topology: str, nodes: int) -> str:

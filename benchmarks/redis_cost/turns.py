@@ -6,7 +6,6 @@ from typing import Iterator, NamedTuple, Sequence
 
 from tests.harness.usage import cpu_us
 
-from .load import connected, drive
 from .systems import System
 from .workloads import Workload
 
@@ -25,9 +24,9 @@ def requests_for(workload: Workload, seconds: float) -> Iterator[bytes]:
 
 
 def turn(system: System, workload: Workload, seconds: float) -> Turn:
-    with connected(system.ports, workload.connections) as links:
+    with system.driver(system.ports, workload.connections) as drive:
         cpu_before, began = cpu_us(system.pids), time.monotonic()
-        commands = workload.commands * drive(links, requests_for(workload, seconds), workload.lines)
+        commands = workload.commands * drive(requests_for(workload, seconds), workload.lines)
         wall_us = (time.monotonic() - began) * 1e6
         # Kvrocks answers before its replicas have a write, and their work counts too.
         system.catch_up()
@@ -38,8 +37,8 @@ def measured(systems: Sequence[System], workload: Workload, turns: int,
              seconds: float) -> list[list[Turn]]:
     """Returns each system's turns, after one that warms it up. They alternate in going first."""
     for system in systems:
-        with connected(system.ports, workload.connections) as links:
-            drive(links, workload.fill(), lines=1)
+        with system.driver(system.ports, workload.connections) as drive:
+            drive(workload.fill(), 1)
         turn(system, workload, seconds / 2)
     results: list[list[Turn]] = [[] for _ in systems]
     for number in range(turns):

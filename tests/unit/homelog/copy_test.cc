@@ -71,6 +71,13 @@ TEST_F(CopyTest, ItsRowsAndMessagesAreAsTheyEverWere) {
                                 position + "\0\1\1"s + entry + '\1');
 }
 
+TEST(NotesTest, APulseFollowsTheEchoAndIsLeftOutIfThereIsNone) {
+  EXPECT_EQ(Encode(Notes{.echo = {5, {}}}), "\0\0\5"s);
+  const Bytes pulsed = "\0\0\0\7\xac\2"s;
+  EXPECT_EQ(Encode(Notes{.echo = {0, {7, 300}}}), pulsed);
+  EXPECT_EQ(Decode<Notes>(pulsed).value().echo.pulse.at_ms, 300U);
+}
+
 TEST_F(CopyTest, UndoingRestoresEachEarlierValueAndLeavesNoLog) {
   Write("one");
   Write(std::nullopt);
