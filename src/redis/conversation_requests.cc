@@ -52,6 +52,12 @@ bool UsesWindow(Call& call, std::size_t place) {
          StepIn(call.asked[place]) != nullptr;
 }
 
+// Other calls lie between those of its step, so some of its replies cannot be written at once.
+bool LeavesRepliesWaiting(const Call& call) {
+  return !call.database.is_home && !call.goes_alone && !call.followers.empty() &&
+         call.followers.back()->number != call.number + call.followers.size();
+}
+
 // A few bytes of EVALSHA may stand for a long script.
 std::size_t PayloadBytesOf(api::Command& command) {
   if (const api::Transact* const step = StepIn(command)) return step->ProgramBytes();
@@ -125,9 +131,15 @@ std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_onc
     pending.reserved.room =
         std::max({pending.needed_room, StepIn(call.asked[place]) == nullptr ? 0 : call.least_room,
                   room_.RoomForOneOf(requests_.size() + asked_)});
-    const bool is_oldest = number == first_call_;
+    const bool is_oldest = number == first_call_ && !LeavesRepliesWaiting(call);
     const ReplyRoom::Verdict verdict = room_.Reserve(
         pending.reserved, replies_.size() + (is_oldest ? 0 : waiting_bytes_), is_oldest);
+    // The oldest command cannot wait for later ones, so it goes on without its followers.
+    if (verdict != ReplyRoom::Verdict::kGranted && number == first_call_ && !is_oldest) {
+      requests_.pop_front();
+      Refuse(call, place, TooMuchAtOnce(call.answer_bytes_max));
+      continue;
+    }
     if (verdict == ReplyRoom::Verdict::kAwaitsOwn) break;
     // Commands that waited while they held memory could wait for each other.
     const bool is_refused = verdict == ReplyRoom::Verdict::kAwaitsOthers;

@@ -16,8 +16,10 @@ auto ParseWithReadLevel(const std::string& level, const std::string& of_placemen
   return ParseTopology(
       "epoch: 1\nregions: {us: {id: 1, nodes: {us-1: {id: 1, rack: a, host: us, http: 1, ring: 2, "
       "client: 3}}}}\nplacements: {here: {id: 1, replicas: {us: 1}" +
-      of_placement + "}}\nnamespaces: {db: {id: 1, placement: here, databases: 0-1, read_level: " +
-      level + "}}\n");
+      of_placement +
+      "}, all: {id: 2, replicas: {us: 1}}}\nnamespaces: {default: {id: 9, placement: all, "
+      "read_level: " +
+      level + "}, db: {id: 1, placement: here, databases: 0-1, read_level: " + level + "}}\n");
 }
 
 TEST(ReadLevelTest, ItHoldsForEachDatabaseOfARangeAndInAHome) {
