@@ -188,6 +188,14 @@ TEST_P(StandbyReadsTest, NoReadCrossesTheWanWhetherTheHomeIsIdleOrBusy) {
   h_.StopCounting();
 }
 
+TEST_P(StandbyReadsTest, ListingsAndStreamsThatDoNotBlockAreReadThereToo) {
+  ASSERT_EQ(near_.Say("XADD s 1-1 f v"), "1-1");
+  h_.Keep<local::HomeRequest>();
+  EXPECT_EQ(near_.Say("KEYS q*, DBSIZE, XREAD STREAMS s 0"), "q 3 s 1-1 f v");
+  EXPECT_EQ(near_.Say("XREAD STREAMS s 1-1"), "nil");
+  EXPECT_EQ(h_.kept.size(), 0U);
+}
+
 TEST_P(StandbyReadsTest, TransactionsWatchesAndBlockingReadsGoToTheHome) {
   for (const char* const text :
        {"MULTI, GET k, EXEC", "WATCH k, UNWATCH", "XREAD BLOCK 1 STREAMS s 0"}) {

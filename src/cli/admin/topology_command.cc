@@ -15,6 +15,7 @@
 #include "client/topology_file.h"
 #include "io/process/files.h"
 #include "topology/cache_settings.h"
+#include "topology/databases.h"
 #include "topology/links.h"
 #include "topology/next_topology.h"
 #include "topology/size_settings.h"
@@ -52,7 +53,12 @@ void Describe(const std::string& file, const topology::Topology& topology) {
       where += ", evicts above " + topology::CacheSizeText(placement->evict_above);
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
-    if (space.read_level == topology::ReadLevel::kOne) where += "; nearest reads";
+    if (space.read_level == topology::ReadLevel::kOne) {
+      const bool keeps_order = space.linearizable && placement->home == RegionId{};
+      where += !ServesRedis(space) ? "; read_level has no effect without Redis clients"
+               : keeps_order       ? "; read_level has no effect, since the order is kept"
+                                   : "; nearest reads";
+    }
     if (space.linearizable) where += "; linearizable";
     if (space.allow_flush) where += "; allows FLUSHDB";
     if (!space.keyspace_events.empty()) where += "; notifies " + space.keyspace_events;

@@ -12,6 +12,7 @@
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/jobs/quorum_reads.h"
+#include "redis/jobs/steps.h"
 #include "redis/program.h"
 #include "redis/scan_places.h"
 
@@ -100,7 +101,9 @@ void ReadAllKeys(Call& call, api::ListKeys list, std::function<bool(Call&, api::
 void ReadKeysOfHome(Call& call, std::uint64_t cursor,
                     std::function<bool(Call&, api::KeyPage&)> take, Call::Then then) {
   const api::Program list{.task = api::HomeTask::kList, .names = {call.words[1]}, .cursor = cursor};
-  call.Ask({HomeTaskOf(call.database, list)},
+  api::Transact step = HomeTaskOf(call.database, list);
+  if (MayReadNearest(call)) step.options.level = api::Level::kOne;
+  call.Ask({std::move(step)},
            [take = std::move(take), then = std::move(then)](Call& asked) mutable {
              std::optional<api::HomeResult> result = ResultOfHomeTask(asked.answers[0]);
              if (!result) return asked.FailWith(DamagedResult());

@@ -6,6 +6,7 @@
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/earlier_release.h"
+#include "redis/text.h"
 
 namespace meridian::redis {
 
@@ -23,9 +24,12 @@ bool IsOneSlot(const std::vector<ByteView>& keys) {
 
 bool MayReadNearest(const Call& call) {
   const RedisCommand& command = *call.command;
+  // XREAD is the only read that can block.
+  const auto says_block = [](const Bytes& word) { return IsWord(word, "block"); };
   return call.database.reads_nearest &&
          (command.use == Use::kReads || command.use == Use::kAllKeys) &&
-         command.multi_role == MultiRole::kQueued && !command.Has(kScript) && !command.Has(kBlocks);
+         command.multi_role == MultiRole::kQueued && !command.Has(kScript) &&
+         (!command.Has(kBlocks) || std::ranges::none_of(call.words, says_block));
 }
 
 api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::size_t place) {
