@@ -54,7 +54,7 @@ void Describe(const std::string& file, const topology::Topology& topology) {
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
     if (space.read_level == topology::ReadLevel::kOne) {
-      const bool keeps_order = space.linearizable && placement->home == RegionId{};
+      const bool keeps_order = space.linearizable && !placement->IsHome();
       where += !ServesRedis(space) ? "; read_level has no effect without Redis clients"
                : keeps_order       ? "; read_level has no effect, since the order is kept"
                                    : "; nearest reads";

@@ -52,8 +52,8 @@ class OwnWrites {
   struct Needs {
     crdt::SeenVector dots;
     std::uint64_t changed_at = 0;
-    std::uint64_t view =
-        0;  // The dots cover what this node wrote on its own copy before this view.
+    // The dots cover what this node wrote on its own copy before this view.
+    std::uint64_t view = 0;
     std::map<std::uint16_t, std::uint64_t> unnamed_at;  // A write without dots ended then.
   };
 
