@@ -44,7 +44,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     replies_.resize(commands_.size());
   }
 
-  void RunAsOne(Call& call, Unit watching) {
+  void RunAsOne(Call& call, const Unit& watching) {
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < commands_.size(); ++i) {
       if (SlotAt(i)) places.push_back(i);
@@ -194,7 +194,7 @@ void Execute(Call& call) {
   }
   if (call.database.is_home) return RunAtHome(call);
   const auto execution = std::make_shared<Execution>(call);
-  if (IsOneSlot(call.queued->Keys())) return execution->RunAsOne(call, std::move(watching));
+  if (IsOneSlot(call.queued->Keys())) return execution->RunAsOne(call, watching);
   const bool is_cluster = call.around->is_cluster && call.around->is_cluster();
   is_cluster || !watching.watched.empty() ? call.Fail(kCrossSlot) : execution->GoOn(call);
 }

@@ -8,6 +8,11 @@
 #include "wan/messages/messages.h"
 
 namespace meridian::sim {
+namespace {
+
+constexpr std::uint64_t kHourMs = 3'600'000;
+
+}  // namespace
 
 Bytes NeedNoDots(const Bytes& body) {
   const auto forget = [](local::Forwarded& answer) {
@@ -35,7 +40,6 @@ Bytes NeedNoEntries(const Bytes& body) {
 }
 
 Bytes PostdatePulses(const Bytes& body) {
-  constexpr std::uint64_t kHourMs = 3'600'000;
   std::optional<wan::RegionHomeLog> carried = UnpackIf<wan::RegionHomeLog>(body);
   if (!carried) return body;
   const auto version = static_cast<std::uint8_t>(carried->body.at(0));
