@@ -173,11 +173,16 @@ void NearestWorkload::JudgeShared(ProcessId node, Instant asked_at, const Bytes&
 
 void NearestWorkload::Judge() {
   const auto last = std::make_shared<Bytes>();
-  std::make_shared<RedisConnection>(cluster_, ReplicasOfHome(cluster_).front(),
-                                    RedisConnectionOptions{.spaces = {"jobs"}})
-      ->Send({{"GET", "left"}}, [last](auto, const Bytes& reply) { *last = reply; });
   const Instant until = cluster_.now() + seconds(40);
-  while (last->empty() && cluster_.now() < until) cluster_.RunFor(milliseconds(20));
+  // The log may be at rest before the node that is asked has finished its start.
+  do {
+    last->clear();
+    std::make_shared<RedisConnection>(cluster_, ReplicasOfHome(cluster_).front(),
+                                      RedisConnectionOptions{.spaces = {"jobs"}})
+        ->Send({{"GET", "left"}}, [last](auto, const Bytes& reply) { *last = reply; });
+    do cluster_.RunFor(milliseconds(20));
+    while (last->empty() && cluster_.now() < until);
+  } while (last->starts_with("-LOADING") && cluster_.now() < until);
   if (!last->starts_with('$'))
     return violations_.Add("unreadable: in the end the home replies " + ReplyToString(*last));
   const Bytes whole = TextOfShared(*last);
