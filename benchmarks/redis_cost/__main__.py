@@ -10,7 +10,8 @@
             tests of redis-benchmark. A turn has a fixed number of jobs.
   million   a million LPUSH and RPOP in a home: the work for a job and the disk, by tenths
   standbys  three regions, 40 ms apart: SET from one client and from 1,000, in turns in homes that
-            survive a region, survive a node, and have no standbys. It fails if a goal is missed.
+            survive a region, survive a node, and have no standbys, and in merged data. It fails if
+            a goal is missed.
   copy      a home of --rows strings gets a standby 40 ms away while clients overwrite them: the
             time, and the peak memory with budgets of 256 MiB. Then the copy is read as the home.
   builds    commands in turns with the build in --baseline, and also SET in pipelines of 16, and a
