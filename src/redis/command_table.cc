@@ -206,6 +206,15 @@ std::vector<RedisCommand> TableOfCommands() {
   return all;
 }
 
+constexpr std::size_t kBucketsOfNames = 1024;
+
+// Upper and lower case differ only in one bit, which this hash ignores.
+std::size_t BucketOfName(ByteView name) {
+  std::size_t hash = 0;
+  for (const char letter : name) hash = hash * 31 + (static_cast<unsigned char>(letter) | 0x20U);
+  return hash % kBucketsOfNames;
+}
+
 // The options follow the words that the arity requires. Of several destinations the last counts.
 std::size_t DestinationIn(const RedisCommand& command, Words words) {
   std::size_t place = 0;
@@ -242,14 +251,18 @@ const std::vector<RedisCommand>& AllCommands() {
   return kAll;
 }
 
+// Each key of a request leads here several times, so this neither copies the name nor walks a tree.
 const RedisCommand* FindCommand(ByteView name) {
-  static const std::map<ByteView, const RedisCommand*> kByName = [] {
-    std::map<ByteView, const RedisCommand*> by_name;
-    for (const RedisCommand& command : AllCommands()) by_name.emplace(command.name, &command);
-    return by_name;
+  static const auto kBuckets = [] {
+    std::vector<std::vector<const RedisCommand*>> buckets(kBucketsOfNames);
+    for (const RedisCommand& command : AllCommands())
+      buckets[BucketOfName(command.name)].push_back(&command);
+    return buckets;
   }();
-  const auto at = kByName.find(ByteView(Lower(name)));
-  return at == kByName.end() ? nullptr : at->second;
+  for (const RedisCommand* const command : kBuckets[BucketOfName(name)]) {
+    if (IsWord(name, command->name)) return command;
+  }
+  return nullptr;
 }
 
 Marks MarksOf(const RedisCommand& command) {

@@ -52,7 +52,7 @@ void Ordering::Run(Moment now, BatchOrder order) {
 void Ordering::Add(PendingOrder pending) {
   Sequencer& sequencer = Activate(PartitionOf(pending.order));
   deadlines_.Arm(pending.deadline, ++last_id_);
-  context_.orders.emplace(last_id_, std::move(pending));
+  context_.orders.emplace_hint(context_.orders.end(), last_id_, std::move(pending));
   sequencer.Add(last_id_);
 }
 
