@@ -26,6 +26,7 @@ struct Arguments {
   bool cold = false;
   std::optional<bool> homes;
   bool failovers = false;
+  bool crowds = false;
   bool nearest = false;
   bool outages = false;
   bool log_alone = false;
@@ -104,6 +105,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"oversleep", sim::Plant::kOversleep},
     {"keep-pages", sim::Plant::kKeepPages},
     {"sweep-uncounted", sim::Plant::kSweepUncounted},
+    {"share-pops", sim::Plant::kSharePops},
     {"hide-gaps", sim::Plant::kHideGaps},
     {"tear-entries", sim::Plant::kTearEntries},
     {"hide-health", sim::Plant::kHideHealth},
@@ -138,6 +140,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
   options.failovers = arguments.failovers;
+  options.crowds = arguments.crowds;
   options.nearest = arguments.nearest;
   options.outages = arguments.outages;
   if (arguments.trace) {
@@ -159,6 +162,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
   if (arguments.failovers) command += " --failovers";
+  if (arguments.crowds) command += " --crowds";
   if (arguments.nearest) command += " --nearest";
   if (arguments.outages) command += " --outages";
   if (arguments.log_alone) command += " --home-log";
@@ -315,6 +319,8 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
                "disks are full or hang and links saturate for long, and status has to say so")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log");
+  app.add_flag("--crowds", arguments.crowds, "many clients write at once, and share requests")
+      ->needs(failovers);
   app.add_flag("--nearest", arguments.nearest,
                "under the faults of --failovers, clients read the nearest copy or a standby")
       ->excludes(homes, rebuilds, failovers)

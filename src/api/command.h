@@ -250,6 +250,8 @@ struct Transact : OnKey {
   // Only this process's Redis server can say that it is for a home, for this is not encoded. The
   // node then adds a ticket.
   HomeUse home_use = HomeUse::kNone;
+  // Its units neither pop nor block, so other connections' units may share their request.
+  bool is_shareable = false;
   HomeTicket ticket{};
 
   // Requires that `space` and `home_use` are set.

@@ -188,7 +188,8 @@ class Conversation {
   Instant last_event_at_{};  // Requests are taken right after an event.
   bool awaits_memory_ = false;
   std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
-  std::size_t asked_ = 0;               // requests at the node
+  std::size_t last_write_answer_bytes_ = 0;
+  std::size_t asked_ = 0;  // requests at the node
   ReplyQueue replies_;
   std::uint64_t taken_bytes_ = 0;  // So much of the replies has been taken since the start.
   std::vector<std::pair<std::uint64_t, std::uint64_t>> owed_;  // Each says where its reply ends.

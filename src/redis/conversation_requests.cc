@@ -17,6 +17,8 @@ namespace {
 
 // Commands whose replies have more than this together get a step each, and so wait for the client.
 constexpr std::size_t kSharedStepRoomMax = std::size_t{1} << 20;
+// Writes to a home with larger answers would use up the room of those that share their request.
+constexpr std::size_t kShareableAnswerBytesMax = 1024;
 constexpr std::size_t kStepsForOlderRelease = 1000;
 
 // `is_read` is false when the node's answer was dropped, and `answer` stands in for it.
@@ -192,6 +194,8 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
     steps_without_room_ -= pending.has_room ? 0 : 1;
     step->room = pending.has_room ? pending.reserved.room : 0;
     if (call.database.is_home && api::IsNearestRead(*step)) RequireLogEnd(call, *step);
+    if (pending.needed_room != 0 || last_write_answer_bytes_ > kShareableAnswerBytesMax)
+      step->is_shareable = false;
   }
   if (UsesWindow(call, place)) {
     pending.sent_at = last_event_at_;
@@ -215,6 +219,7 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
   const std::shared_ptr<api::Exchange> exchange = std::move(call.pending.at(place).exchange);
   const std::size_t bytes = body.empty() ? api::SizeOf(exchange->answer) : body.size();
   room_.Release(call.pending[place].reserved, bytes);
+  if (call.pending[place].writes) last_write_answer_bytes_ = bytes;
   LeaveWindow(call.pending[place], body.empty() ? exchange->answer.status : api::StatusIn(body));
   api::ClientAnswer& answer = call.answers.at(place);
   bool is_read = false;

@@ -36,7 +36,7 @@ ClusterOptions DrawClusterWithStandbys(Random& random, const RunOptions& run) {
   AddHome(options.topology, {static_cast<std::uint16_t>(random.Between(1, members))});
   AddStandbys(options.topology, members,
               random.OneIn(4) ? topology::Survives::kNode : topology::Survives::kRegion);
-  if (ReadsNearest(run)) options.plant = run.plant;
+  if (ReadsNearest(run) || HasCrowds(run)) options.plant = run.plant;
   if (run.cold.value_or(random.OneIn(4))) DrawColdCaches(random.Fork(), options);
   return options;
 }
@@ -92,6 +92,7 @@ class FailoverRun {
     faults_.Start();
     members_.Start();
     failovers_.Start();
+    if (HasCrowds(options_)) home_.FormCrowds();
     const bool reads_nearest = ReadsNearest(options_);
     reads_nearest ? nearest_.Start() : home_.Start(!fault_options_.clock_steps.is_on());
     cluster_.RunFor(options_.storm * 3 / 2);
@@ -172,6 +173,10 @@ class FailoverRun {
 bool ReadsNearest(const RunOptions& options) {
   return options.nearest || options.plant == Plant::kNeedNoDots ||
          options.plant == Plant::kNeedNoEntries || options.plant == Plant::kFreshStandbys;
+}
+
+bool HasCrowds(const RunOptions& options) {
+  return options.crowds || options.plant == Plant::kSharePops;
 }
 
 RunReport RunFailovers(std::uint64_t seed, const RunOptions& options) {

@@ -13,6 +13,8 @@ namespace meridian::sim {
 
 // Whether the clients of nearest_workload.h take the place of the usual ones.
 bool ReadsNearest(const RunOptions& options);
+// Whether the usual clients crowd at one node of each region.
+bool HasCrowds(const RunOptions& options);
 RunReport RunFailovers(std::uint64_t seed, const RunOptions& options);
 
 }  // namespace meridian::sim

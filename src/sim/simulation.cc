@@ -547,7 +547,8 @@ class Run {
 }  // namespace
 
 RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
-  if (options.failovers || options.plant == Plant::kTearEntries || ReadsNearest(options))
+  if (options.failovers || options.plant == Plant::kTearEntries || ReadsNearest(options) ||
+      HasCrowds(options))
     return RunFailovers(seed, options);
   if (options.outages || IsOfOutages(options.plant)) return RunOutages(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);

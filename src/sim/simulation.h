@@ -36,6 +36,8 @@ struct RunOptions {
   // A home has standbys, and its region is cut off, wiped or left, in a run of its own kind
   // (failover_run.h).
   bool failovers = false;
+  // The same faults strike twice as many clients, whose writes share their requests.
+  bool crowds = false;
   // The same faults strike clients that read the nearest copy (nearest_workload.h).
   bool nearest = false;
   // Disks fill or hang for long, and status is judged, in a run of its own kind

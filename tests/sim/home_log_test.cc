@@ -152,9 +152,28 @@ TEST(FailoverSwarmTest, SeedsKeepThePromises) {
   EXPECT_GT(judged, 300U);
 }
 
+TEST(FailoverSwarmTest, CrowdsThatShareRequestsKeepThePromises) {
+  std::size_t judged = 0;
+  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
+    const RunReport report = RunSeed(seed, {.failovers = true, .crowds = true});
+    EXPECT_THAT(report.violations, testing::IsEmpty()) << "--failovers --crowds --seed " << seed;
+    judged += report.figures.home.judged;
+  }
+  EXPECT_GT(judged, 300U);
+}
+
 TEST(FailoverSwarmTest, ASeedLeavesOneTrace) {
   const RunOptions options{.failovers = true, .storm = std::chrono::seconds(8)};
   EXPECT_EQ(RunSeed(1, options).trace_hash, RunSeed(1, options).trace_hash);
+}
+
+TEST(PlantedBugsInFailoversTest, APopThatSharesItsReceiptIsFound) {
+  const auto is_doubled = [](const std::string& said) { return said.starts_with("doubled: "); };
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    const RunReport report = RunSeed(seed, {.plant = Plant::kSharePops});
+    if (std::ranges::any_of(report.violations, is_doubled)) return;
+  }
+  FAIL() << "no seed has shown it";
 }
 
 TEST(PlantedBugsInFailoversTest, AnEntryThatLacksARowIsFound) {

@@ -64,10 +64,19 @@ void HomeRequests::Begin(Moment now, RequestTag tag, api::Transact step) {
   if (const auto objection = ObjectionTo(space))
     return turn_.Reply(tag, api::EncodeAnswer(*objection));
   ++begun_;
-  Add(now, tag, std::move(step), space->id);
+  if (SharedWrites::MayShare(step)) return shared_.Add(space->id, {tag, std::move(step)});
+  Add(now, {{tag}}, std::move(step), space->id);
 }
 
-void HomeRequests::Add(Moment now, std::optional<RequestTag> tag, api::Transact step,
+void HomeRequests::SendShared(Moment now) {
+  for (SharedWrites::Group& group : shared_.TakeDue(now.monotonic)) {
+    joined_ += group.members.size() - 1;
+    api::Transact step = JoinSteps(group.members);
+    Add(now, std::move(group.members), std::move(step), group.space);
+  }
+}
+
+void HomeRequests::Add(Moment now, std::vector<ClientStep> clients, api::Transact step,
                        NamespaceId space) {
   const std::uint32_t timeout_ms = step.options.timeout_ms;
   const Duration patience = timeout_ms == 0 ? kPatience : milliseconds(timeout_ms);
@@ -80,7 +89,8 @@ void HomeRequests::Add(Moment now, std::optional<RequestTag> tag, api::Transact 
     step.ticket.lane = lanes.Take();
     step.ticket.delivered = lanes.delivered(step.ticket.lane);
   }
-  Request request{tag, std::move(step), space, now.monotonic, now.monotonic + patience};
+  Request request{std::move(clients), std::move(step), space, now.monotonic,
+                  now.monotonic + patience};
   if (timeout_ms != 0) timers_.Arm(request.give_up_at, last_number_);
   Try(now, requests_.emplace(last_number_, std::move(request)).first);
 }
@@ -173,7 +183,7 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
   NoteWhereabouts(request, *answer, note.home);
   if (answer->status == api::Status::kOk && note.overtaken_by == 0) {
     if (from.role == Role::kGateway) served_at_[request.asked] = now.monotonic;
-    return Succeed(now, at, std::move(encoded), note.owed);
+    return Succeed(now, at, *answer, std::move(encoded), note.owed);
   }
   // An earlier start of this node has had higher numbers, for its clock was ahead.
   if (note.overtaken_by >= request.step.ticket.number) {
@@ -191,20 +201,29 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
   TryAgainAt(now.monotonic + pause, at);
 }
 
-void HomeRequests::Succeed(Moment now, RequestMap::iterator at, Bytes answer, std::uint64_t owed) {
-  const Request& request = at->second;
+void HomeRequests::Succeed(Moment now, RequestMap::iterator at, const api::ClientAnswer& answer,
+                           Bytes encoded, std::uint64_t owed) {
+  Request& request = at->second;
   const std::uint32_t lane = request.step.ticket.lane;
   unanswered_.erase(request.space);
   if (owed != 0) {
     owed_[owed] = {request.space, lane};
     owed_timers_.Arm(now.monotonic + kOwedAtMost, owed);
-  } else if (request.step.writes && answer.size() > kKeptAnswerBytesMax) {
+  } else if (request.step.writes && encoded.size() > kKeptAnswerBytesMax) {
     lanes_[request.space].SettleBy(lane, now.monotonic + kSettleAfterFailure);
   } else if (request.step.writes) {
     lanes_[request.space].Free(lane);
   }
-  if (request.tag) turn_.Reply(*request.tag, std::move(answer));
-  requests_.erase(at);
+  std::vector<ClientStep>& clients = request.clients;
+  if (clients.size() == 1) {
+    turn_.Reply(clients[0].tag, std::move(encoded));
+  } else if (!clients.empty()) {
+    std::size_t next = 0;
+    for (const api::ClientAnswer& own : SplitAnswer(answer, clients))
+      turn_.Reply(clients[next++].tag, api::EncodeAnswer(own));
+    for (; next < clients.size(); ++next) shared_.AddAlone(request.space, std::move(clients[next]));
+  }
+  End(at);
 }
 
 // The lane's next request fences this one, and puts back whatever it may have popped.
@@ -215,7 +234,15 @@ void HomeRequests::Fail(Moment now, RequestMap::iterator at, api::ClientAnswer f
     lanes_[request.space].SettleBy(request.step.ticket.lane, now.monotonic + kSettleAfterFailure);
     if (may_have_run) api::MarkPerhapsDone(failure);
   }
-  if (request.tag) turn_.Reply(*request.tag, api::EncodeAnswer(failure));
+  for (const ClientStep& client : request.clients)
+    turn_.Reply(client.tag, api::EncodeAnswer(failure));
+  End(at);
+}
+
+void HomeRequests::End(RequestMap::iterator at) {
+  const Request& request = at->second;
+  if (!request.clients.empty() && request.clients[0].step.is_shareable)
+    shared_.OnEnded(request.space);
   requests_.erase(at);
 }
 
@@ -235,7 +262,7 @@ void HomeRequests::SettleLanes(Moment now) {
       if (ObjectionTo(space)) {
         lanes.Free(lanes.Take());
       } else {
-        Add(now, std::nullopt, api::HomeStepOf(space->name, {}, true), id);
+        Add(now, {}, api::HomeStepOf(space->name, {}, true), id);
       }
     }
   }
@@ -248,7 +275,7 @@ void HomeRequests::Tick(Moment now) {
     if (at == requests_.end()) continue;
     const Request& request = at->second;
     if (now.monotonic >= request.give_up_at) {
-      if (request.tag) ++given_up_;
+      given_up_ += request.clients.size();
       if (request.IsOverdue(now.monotonic))
         unanswered_[request.space] = {now.monotonic, request.last_failure};
       const std::string why =
@@ -259,17 +286,18 @@ void HomeRequests::Tick(Moment now) {
       Try(now, at);
     }
   }
+  SendShared(now);
   SettleLanes(now);
 }
 
 Instant HomeRequests::NextDeadline() const {
-  Instant next = std::min(timers_.Next(), owed_timers_.Next());
+  Instant next = std::min({timers_.Next(), owed_timers_.Next(), shared_.NextDeadline()});
   for (const auto& [id, lanes] : lanes_) next = std::min(next, lanes.NextDue());
   return next;
 }
 
 std::size_t HomeRequests::waiting() const {
-  std::size_t count = requests_.size() + owed_.size();
+  std::size_t count = requests_.size() + owed_.size() + shared_.waiting();
   for (const auto& [id, lanes] : lanes_) count += lanes.unsettled();
   return count;
 }
@@ -292,6 +320,8 @@ void HomeRequests::Describe(Moment now, api::Report& report) const {
                                             : last.second));
   }
   report.Counter("home_requests_total", "Requests of this node's Redis clients to homes.", begun_);
+  report.Counter("home_requests_joined_total",
+                 "Requests to homes that have joined that of another connection.", joined_);
   report.Counter("home_repeats_total", "Further tries of requests to homes.", repeated_);
   report.Counter("home_requests_unanswered_total",
                  "Requests to homes that were given up, so that a write's outcome is unknown.",

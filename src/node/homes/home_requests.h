@@ -26,6 +26,7 @@
 #include "base/turn.h"
 #include "node/homes/gateway_choice.h"
 #include "node/homes/home_lanes.h"
+#include "node/homes/shared_writes.h"
 
 namespace meridian::node {
 
@@ -46,6 +47,8 @@ class HomeRequests {
   void Start(Actor actor);
   // It is answered within the step's timeout, or else within kPatience.
   void Begin(Moment now, RequestTag tag, api::Transact step);
+  // Sends the writes that share requests. Call this in each turn, after its last Begin.
+  void SendShared(Moment now);
   // Each of these has to be answered.
   std::vector<LocalTry> TakeLocalTries() { return std::exchange(local_tries_, {}); }
   // `from` is a gateway, or this node.
@@ -62,7 +65,8 @@ class HomeRequests {
 
  private:
   struct Request {
-    std::optional<RequestTag> tag;  // One without only settles its lane.
+    // One without any only settles its lane. Their steps are kept only if they may be shared.
+    std::vector<ClientStep> clients;
     api::Transact step;
     NamespaceId space;
     Instant began_at;
@@ -77,7 +81,9 @@ class HomeRequests {
     RegionId asked{};             // Its last distant try went there.
     std::uint32_t far_tries = 0;  // So many in a row did.
 
-    bool IsOverdue(Instant now) const { return tag && now - began_at >= api::kProblemAfter; }
+    bool IsOverdue(Instant now) const {
+      return !clients.empty() && now - began_at >= api::kProblemAfter;
+    }
   };
   using RequestMap = std::map<std::uint64_t, Request>;
   // Its client has the reply, or is about to get it.
@@ -87,14 +93,16 @@ class HomeRequests {
   };
 
   std::optional<api::ClientAnswer> ObjectionTo(const topology::Namespace* space) const;
-  void Add(Moment now, std::optional<RequestTag> tag, api::Transact step, NamespaceId space);
+  void Add(Moment now, std::vector<ClientStep> clients, api::Transact step, NamespaceId space);
   void Try(Moment now, RequestMap::iterator at);
   void TryAgainAt(Instant when, RequestMap::iterator at);
   RegionId NextRegionOf(Request& request, const topology::Placement& home) const;
   void NoteWhereabouts(Request& request, const api::ClientAnswer& answer, RegionId named);
   void SendFar(Moment now, RequestMap::iterator at, PlacementId placement, RegionId region);
-  void Succeed(Moment now, RequestMap::iterator at, Bytes answer, std::uint64_t owed);
+  void Succeed(Moment now, RequestMap::iterator at, const api::ClientAnswer& answer, Bytes encoded,
+               std::uint64_t owed);
   void Fail(Moment now, RequestMap::iterator at, api::ClientAnswer failure, bool may_have_run);
+  void End(RequestMap::iterator at);
   void SettleLanes(Moment now);
 
   const topology::Ring& ring_;
@@ -103,6 +111,7 @@ class HomeRequests {
   GatewayChoice gateways_{ring_};
   ProcessId last_gateway_{};  // It has brought the last answer.
   std::uint64_t last_number_ = 0;
+  SharedWrites shared_;
   RequestMap requests_;
   std::map<PlacementId, RegionId> found_in_;  // These homes were last found there.
   std::map<RegionId, Instant> served_at_;     // A request to that region last succeeded then.
@@ -114,6 +123,7 @@ class HomeRequests {
   TimerQueue owed_timers_;
   std::vector<LocalTry> local_tries_;
   std::uint64_t begun_ = 0;
+  std::uint64_t joined_ = 0;
   std::uint64_t repeated_ = 0;
   std::uint64_t given_up_ = 0;
 };

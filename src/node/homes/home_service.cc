@@ -136,6 +136,8 @@ void HomeService::Answer(const HomeOrigin& origin, Bytes answer) {
 }
 
 void HomeService::BeginSteps(Moment now) {
+  requests_.SendShared(now);
+  AdmitOwnTries(now);
   logs_->BeginSteps(now);
 }
 

@@ -257,6 +257,15 @@ bool AllMayReadNearest(Call& call, std::size_t members) {
   return true;
 }
 
+// A receipt's pops are delivered or put back together, and only a first unit can block.
+bool MayShareRequest(Call& call, std::size_t members) {
+  for (std::size_t place = 0; place < members; ++place) {
+    const RedisCommand& command = *MemberOf(call, place).command;
+    if (command.Has(kPops) || command.Has(kBlocks)) return false;
+  }
+  return true;
+}
+
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   api::Program program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
   program.waited_ms = WaitedMsOf(call);
@@ -290,6 +299,7 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   api::Transact step = api::HomeStepOf(call.database.space, std::move(program),
                                        std::ranges::count(writes, true) != 0, key);
   if (!step.writes && AllMayReadNearest(call, writes.size())) step.options.level = api::Level::kOne;
+  step.is_shareable = wait.audited_flushes.empty() && MayShareRequest(call, writes.size());
   if (is_probe) step.options.timeout_ms = kProbePatienceMs;
   const auto& blocked_count = call.around->blocked_count;
   SentToHome sent{std::move(writes), call.now.monotonic, std::move(wait),

@@ -33,6 +33,10 @@ HomeTrial::HomeTrial(SimCluster& cluster, Random random) : cluster_(cluster) {
 
 HomeTrial::~HomeTrial() = default;
 
+void HomeTrial::FormCrowds() {
+  parts_->workload.FormCrowds();
+}
+
 void HomeTrial::Start(bool clocks_agree) {
   if (!parts_) return;
   Look();

@@ -20,6 +20,8 @@ class HomeTrial {
   HomeTrial(SimCluster& cluster, Random random);
   ~HomeTrial();
 
+  // This is that of HomeWorkload. Requires a home.
+  void FormCrowds();
   // Keys expire only if all clocks agree throughout the run.
   void Start(bool clocks_agree);
   // The faults end now, and no further commands are sent.

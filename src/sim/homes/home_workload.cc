@@ -41,7 +41,8 @@ void HomeWorkload::Start(bool clocks_agree) {
   plan_.Start();
   for (const topology::Region& region : cluster_.topology().regions) {
     if (!cluster_.topology().MayEnter(kHomePlacement, region.id)) continue;
-    clients_.insert(clients_.end(), kHomeClientsPerRegion, Client{region.id});
+    clients_.insert(clients_.end(), kHomeClientsPerRegion * (has_crowds_ ? 2 : 1),
+                    Client{region.id});
   }
   for (std::size_t client = 0; client < clients_.size(); ++client) Think(client);
 }
@@ -77,8 +78,10 @@ void HomeWorkload::FeedWaiters() {
 // Clients often wake at the same moment, so that their commands overlap.
 void HomeWorkload::Think(std::size_t client, Duration least) {
   const Duration to_next_beat = think_mean_ - cluster_.now().time_since_epoch() % think_mean_;
-  const Duration pause = random_.OneIn(2) ? to_next_beat + DrawBetween(random_, {}, milliseconds(3))
-                                          : DrawBetween(random_, Duration(1), 2 * think_mean_);
+  const Duration spread = milliseconds(has_crowds_ ? 1 : 3);
+  const Duration pause = has_crowds_ || random_.OneIn(2)
+                             ? to_next_beat + DrawBetween(random_, {}, spread)
+                             : DrawBetween(random_, Duration(1), 2 * think_mean_);
   cluster_.queue().After(least + pause, [this, client] {
     if (!is_stopped_) Act(client);
   });
@@ -120,6 +123,8 @@ std::optional<std::size_t> HomeWorkload::Connect(RegionId region) {
   std::erase_if(nodes,
                 [&](ProcessId node) { return !cluster_.ring(region).HasNode({node.number}); });
   if (nodes.empty()) return std::nullopt;
+  // Connections to the first node have little room, so their shared requests often end early.
+  if (has_crowds_) nodes = {region.value == 1 ? nodes.front() : nodes.back()};
   const RedisConnectionOptions options{
       .spaces = {"jobs", "bulk"},
       .write_time = DrawBetween(random_, {}, milliseconds(random_.OneIn(4) ? 30 : 1))};

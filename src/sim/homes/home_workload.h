@@ -29,6 +29,8 @@ class HomeWorkload {
   // Requires a cluster with a home. It must outlive this object.
   HomeWorkload(SimCluster& cluster, Random random);
 
+  // Twice as many clients use one node of each region, and wake together. Call this before Start.
+  void FormCrowds() { has_crowds_ = true; }
   // Keys expire only if all clocks agree throughout the run.
   void Start(bool clocks_agree);
   // No further commands are sent. Those under way come to their end.
@@ -87,6 +89,7 @@ class HomeWorkload {
   std::vector<Connection> connections_;
   std::map<Bytes, Group> groups_;
   std::map<HomeTopic, Bytes> current_groups_;
+  bool has_crowds_ = false;
   bool is_stopped_ = false;
 };
 

@@ -23,6 +23,12 @@ api::Program HomeProgramOf(const api::Transact& step) {
   return step.commands ? *step.commands : OrStop(Decode<api::Program>(step.program));
 }
 
+api::Transact* PlainHomeStepIn(api::Command& command) {
+  auto* const write = std::get_if<api::WriteCommand>(std::get_if<api::KeyCommand>(&command));
+  auto* const step = std::get_if<api::Transact>(write);
+  return step != nullptr && step->home_use == api::HomeUse::kPlain ? step : nullptr;
+}
+
 // `is_dropped` gets the stored key and the new value of each row that a sweep has written.
 template <class Filter>
 api::ClientAnswer RunWithDroppedSweeps(const api::Transact& step, Moment now,
@@ -106,9 +112,12 @@ api::ClientAnswer RunWithUncountedSweeps(const api::Transact& step, Moment now,
 }
 
 api::Command WithLittlePatience(api::Command command) {
-  auto* const write = std::get_if<api::WriteCommand>(std::get_if<api::KeyCommand>(&command));
-  auto* const step = std::get_if<api::Transact>(write);
-  if (step != nullptr && step->home_use == api::HomeUse::kPlain) step->options.timeout_ms = 1000;
+  if (api::Transact* const step = PlainHomeStepIn(command)) step->options.timeout_ms = 1000;
+  return command;
+}
+
+api::Command AsShareable(api::Command command) {
+  if (api::Transact* const step = PlainHomeStepIn(command)) step->is_shareable = true;
   return command;
 }
 

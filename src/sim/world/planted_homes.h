@@ -29,6 +29,8 @@ api::ClientAnswer RunWithUncountedSweeps(const api::Transact& step, Moment now,
 
 // A request to a home is given up after a second. Other commands stay as they are.
 api::Command WithLittlePatience(api::Command command);
+// A request that pops may be shared like any other.
+api::Command AsShareable(api::Command command);
 
 // Each number of a publication seems to come from an origin of its own, which was quiet before.
 Bytes HideGaps(const Bytes& body);

@@ -462,6 +462,7 @@ const wan::GatewayNode& SimCluster::gateway(ProcessId process) const {
 api::Command SimCluster::Altered(ProcessId process, const api::Command& command) const {
   if (options_.plant == Plant::kForgetIds) return WithoutId(command);
   if (options_.plant == Plant::kGiveUpEarly) return WithLittlePatience(command);
+  if (options_.plant == Plant::kSharePops) return AsShareable(command);
   if (options_.plant != Plant::kDeleteUnread) return command;
   return DeleteWhatTheCopyHas(command, options_.topology, at(process).disk(), signer_);
 }

@@ -100,6 +100,7 @@ enum class Plant {
   kSweepUncounted,      // sweeps do not count the keys that they erase
   kHideGaps,            // each publication seems to be the first of its origin
   kTearEntries,         // standbys are sent entries without their last row (failover_run.h)
+  kSharePops,           // pops share their request, and so their receipt, with other connections
   // These are bugs of health (planted_health.h).
   kHideHealth,     // nodes do not tell their peers what ails them
   kHideProblems,   // nodes do not tell the operator
