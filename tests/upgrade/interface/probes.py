@@ -144,8 +144,9 @@ SINCE_04 = [probe._replace(needs=HOMES) for probe in (
 
 VIEWS = [
     *settled(200, *(f"{who}GET {path}" for who in ("", "gateway ") for path in (
-        "/health", "/ready", "/history", "/events", "/console", "/region/evidence",
+        "/health", "/ready", "/events", "/console", "/region/evidence",
         "/at/us-east-2/health"))),
+    *(Probe(f"{who}GET /history", 200, needs_traffic=True) for who in ("", "gateway ")),
     *settled(200, "GET /ready/node", "GET /ready/region", "GET /topology", "GET /topology/sizes",
              "gateway GET /repair/$comparison"),
     *settled(0, *(f"meridian {command} --json" for command in (
