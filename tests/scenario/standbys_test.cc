@@ -270,6 +270,30 @@ TEST(StandbysTest, OneLossEndsOneCopyHoweverLateANodeIsFilled) {
   }
 }
 
+// The fellow may have settled since its question, on a doubt of this node's earlier start.
+TEST(StandbysTest, ANodeWaitsAWhileForItsFellowsAnswerBeforeItDoubts) {
+  StandbySchedule h;
+  const homelog::CopyId before = h.StateOf(2).id;
+  const ProcessId writer = std::min(h.Replica(2, 0), h.Replica(2, 1));
+  const ProcessId fellow = std::max(h.Replica(2, 0), h.Replica(2, 1));
+  bool was_asked = false;
+  h.s.cluster().network().SetRewrite([&](const Message& message) {
+    const auto call = UnpackIf<local::SuspicionCall>(message.body);
+    if (!call || message.from != fellow || !call->is_answer) return message.body;
+    was_asked = true;
+    return local::Pack(local::SuspicionCall{.is_answer = true});
+  });
+  for (const ProcessId node : {writer, fellow}) h.s.Crash(node);
+  for (const ProcessId node : {writer, fellow}) h.s.LoseDisk(node);
+  for (const ProcessId node : {writer, fellow}) h.s.Restart(node);
+  h.RunUntil([&] { return was_asked; });
+  h.s.RunFor(milliseconds(1500));
+  EXPECT_FALSE(IsDoubted(CopyOfHomeOn(h.s.cluster(), writer)));
+  EXPECT_EQ(h.StateOf(2, 2).id, before);
+  h.AwaitThat([&] { return h.StateOf(2, 2).id != before; });
+  h.AwaitWhole();
+}
+
 TEST(StandbysTest, AFailoverWithinARegionCausesNoElection) {
   StandbySchedule h(Survives::kRegion, 2);
   h.CountFrom(h.In(3));

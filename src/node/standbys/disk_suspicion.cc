@@ -12,6 +12,8 @@ namespace meridian::node {
 namespace {
 
 constexpr Duration kBetweenSuspicionCalls = std::chrono::milliseconds(200);
+// A fellow that is silent for so many calls is taken for dead.
+constexpr unsigned kUnansweredCallsMax = 10;
 
 // The erasure of an earlier doubt can have a later timestamp, and then no step would see this one.
 bool IsHiddenIn(const crdt::Row& row, crdt::Dot doubt) {
@@ -119,6 +121,7 @@ bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
   Inquiry& inquiry = inquiries_[home.id];
   std::optional<crdt::Dot> told;
   bool waits = false;
+  bool has_heard_all = true;
   for (const NodeId node : ring_.ListOf(partition)->Primaries()) {
     const auto fellow = inquiry.fellows.find(node);
     if (fellow == inquiry.fellows.end()) continue;
@@ -127,8 +130,10 @@ bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
     // A doubt can serve a fellow only if its nonce was known before.
     const bool goes_first = node.value < ring_.self().number || fellow->second == 0;
     waits = waits || (goes_first && answer.abstains);
+    has_heard_all = has_heard_all && inquiry.answers.contains(node);
   }
   if (told ? !Holds(partition, *told) : waits) return false;
+  if (!told && !has_heard_all && inquiry.unanswered_calls++ < kUnansweredCallsMax) return false;
   turn_.prefetches().AllowBlocking();
   const crdt::RowKey key = KeyOfHomeRow(ring_.topology(), home.id, homelog::DoubtRow());
   const std::optional<crdt::Row> held = replica_.TryRead(key, key.token());

@@ -11,6 +11,7 @@
 //
 // One loss needs one doubt. A second could come after the copy was renewed or forced, and end that
 // one too. So a node leaves the writing to a fellow with a lower id, and only waits for its row.
+// The writer first hears its fellows, since they may rest on a doubt of its own earlier start.
 
 #pragma once
 
@@ -51,6 +52,7 @@ class DiskSuspicion {
     std::map<NodeId, local::SuspicionCall> answers;
     std::optional<crdt::Dot> doubt;  // It has settled the matter, and is in this copy.
     bool has_written = false;        // That doubt is this node's own.
+    unsigned unanswered_calls = 0;   // It has put its doubt off so often.
 
     // Returns the latest answer. A node that has given none is taken to abstain.
     local::SuspicionCall AnswerOf(NodeId node) const;
