@@ -141,11 +141,13 @@ void NearestWorkload::AppendToShared(const std::shared_ptr<Session>& session) {
   const Bytes word = std::to_string(++last_number_) + ' ';
   session->connection->Send(
       {{"MULTI"}, {"APPEND", "left", word}, {"APPEND", "right", word}, {"EXEC"}},
-      [this](std::size_t, const Bytes& reply) {
+      [this, word](std::size_t, const Bytes& reply) {
         if (!reply.starts_with("*2\r\n:")) return;
         const Bytes first = ElementsOfReply(reply)[0];
         const std::int64_t length = redis::IntegerIn(first.substr(1, first.size() - 3)).value();
         acknowledged_.emplace_back(cluster_.now(), static_cast<std::size_t>(length));
+        cluster_.trace().Add(cluster_.now(), "shared text ends with " + word + "at length " +
+                                                 std::to_string(length));
       });
 }
 
@@ -162,6 +164,9 @@ void NearestWorkload::JudgeShared(ProcessId node, Instant asked_at, const Bytes&
   const std::vector<Bytes> both = ElementsOfReply(reply);
   const Bytes text = TextOfShared(both.at(0));
   shown_.emplace(text, node);
+  cluster_.trace().Add(cluster_.now(), "shared text read at " + ToString(node) + " in " +
+                                           std::to_string(Milliseconds(cluster_.now() - asked_at)) +
+                                           " ms: " + text);
   if (both[0] != both.at(1))
     violations_.Add("torn: " + ToString(node) + " shows half a transaction");
   const auto is_missed = [&](const auto& write) {
@@ -174,7 +179,8 @@ void NearestWorkload::JudgeShared(ProcessId node, Instant asked_at, const Bytes&
 void NearestWorkload::Judge() {
   const auto last = std::make_shared<Bytes>();
   const Instant until = cluster_.now() + seconds(40);
-  // The log may be at rest before the node that is asked has finished its start.
+  const auto shown_before = shown_;
+  // The node that is asked may still be starting, or leaving the ring.
   do {
     last->clear();
     std::make_shared<RedisConnection>(cluster_, ReplicasOfHome(cluster_).front(),
@@ -182,12 +188,16 @@ void NearestWorkload::Judge() {
         ->Send({{"GET", "left"}}, [last](auto, const Bytes& reply) { *last = reply; });
     do cluster_.RunFor(milliseconds(20));
     while (last->empty() && cluster_.now() < until);
-  } while (last->starts_with("-LOADING") && cluster_.now() < until);
+  } while ((last->starts_with("-LOADING") || last->ends_with("ask another\r\n")) &&
+           cluster_.now() < until);
   if (!last->starts_with('$'))
     return violations_.Add("unreadable: in the end the home replies " + ReplyToString(*last));
   const Bytes whole = TextOfShared(*last);
+  cluster_.trace().Add(cluster_.now(), "shared text in the end: " + whole);
   for (const auto& [text, node] : shown_) {
-    if (!whole.starts_with(text))
+    // A read that ends after the last one has begun may have seen a write that was still under way.
+    const bool is_later = !shown_before.contains(text) && text.starts_with(whole);
+    if (!whole.starts_with(text) && !is_later)
       violations_.Add("uncommitted: " + ToString(node) + " has shown a write that was undone");
   }
 }

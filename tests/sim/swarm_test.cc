@@ -32,6 +32,8 @@ RunReport CheckedRunOf(std::uint64_t seed, const RunOptions& options = {}) {
   std::string flags = options.cold ? " --cold" : "";
   if (options.homes) flags += *options.homes ? " --homes" : " --no-homes";
   if (options.failovers) flags += " --failovers";
+  if (options.crowds) flags += " --crowds";
+  if (options.nearest) flags += " --nearest";
   for (const std::string& violation : report.violations) {
     ADD_FAILURE() << violation << "\n  drawn: " << report.drawn << "\n  again: meridian-sim --seed "
                   << seed << flags << " --trace";
@@ -75,9 +77,11 @@ TEST_P(ListedSeedsTest, KeepThePromisesNow) {
     options.homes = false;
     for (std::string flag; text >> flag;) {
       ASSERT_TRUE(flag == "--cold" || flag == "--homes" || flag == "--redis" ||
-                  flag == "--failovers")
+                  flag == "--failovers" || flag == "--crowds" || flag == "--nearest")
           << line;
       if (flag == "--failovers") options = {.failovers = true};
+      if (flag == "--nearest") options = {.nearest = true};
+      if (flag == "--crowds") options.crowds = true;
       if (flag == "--cold") options.cold = true;
       if (flag == "--homes") options.homes = true;
       if (flag == "--redis") options.redis = true;

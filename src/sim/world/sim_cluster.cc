@@ -331,7 +331,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.topology = file;
   options.self = process;
   options.gauge = &at(process);
-  options.chance = HashOf(ToString(process), ++starts_);
+  // With the count as its seed, XXH3 gives neighbouring names of three bytes the same hash.
+  options.chance = HashOf(ToString(process) + " start " + std::to_string(++starts_));
   options.checkpoint_interval = options_.checkpoint_interval;
   options.catch_up.interval = options_.catch_up_interval;
   options.receiver.bytes_per_answer = options_.page_bytes;
