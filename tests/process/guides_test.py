@@ -1,10 +1,12 @@
 """Follows the pages of docs/guides, in a folder that stands for examples/shop."""
 
+import json
 import re
 import shutil
 import unittest
 
 from tests.harness import ROOT
+from tests.harness.checks import wait_until
 from tests.harness.layout import region_of, topology_text
 from tests.harness.pages import PageTest, examples
 
@@ -44,8 +46,13 @@ class GuidesTest(PageTest):
         self.follow(*start)
         # On a starved machine, the home can fail over while the system starts.
         self.follow("meridian home move queues us-east", ".*is in us-east, and serves")
+        wait_until(self.eu_west_has_watermarks, "the new system's first watermarks")
         for step in steps:
             self.follow(*step)
+
+    def eu_west_has_watermarks(self):
+        lags = json.loads(self.shell("curl -sS 127.0.0.1:8209/status"))["lag"]
+        return bool(lags) and all(lag.get("complete_until_ms") for lag in lags)
 
     def test_growing_a_system(self):
         page = "docs/guides/growing.md"
