@@ -11,6 +11,7 @@ constexpr std::size_t kOpenPrefetchesMax = 4096;
 // A few prefetches may be late because they are large. Many are late only in a queue.
 constexpr std::size_t kLatePrefetchesMax = 32;
 constexpr Duration kLatePrefetch = std::chrono::milliseconds(250);
+constexpr Duration kPromptPrefetch = std::chrono::milliseconds(50);
 
 }  // namespace
 
@@ -56,6 +57,11 @@ bool Prefetches::IsOverloaded() const {
   if (open_.size() < kLatePrefetchesMax) return false;
   return open_.size() >= kOpenPrefetchesMax ||
          std::next(open_.begin(), kLatePrefetchesMax - 1)->second + kLatePrefetch <= Now();
+}
+
+bool Prefetches::IsKeepingUp() const {
+  return open_.empty() ||
+         (open_.size() < kOpenPrefetchesMax / 4 && Now() < open_.begin()->second + kPromptPrefetch);
 }
 
 void Prefetches::MoveTo(Output& output) {

@@ -31,6 +31,8 @@ class Prefetches {
 
   // While this is true, requests that need the disk are refused.
   bool IsOverloaded() const;
+  // Whether one more read would probably be back soon.
+  bool IsKeepingUp() const;
 
   // Marks the open turn as one of the rare ones that may wait for the disk (docs/internals.md lists
   // them). The simulator fails a run in which any other does.

@@ -31,7 +31,7 @@ class ReadGate {
       read();
       return true;
     }
-    Turn::Rehearsal rehearsal(turn, rows_ahead);
+    Turn::Rehearsal rehearsal(turn, rows_ahead, rounds_ == 0);
     read();
     if (!turn.HasMissed()) {
       rounds_ = 0;

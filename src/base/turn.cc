@@ -114,9 +114,18 @@ Result<Done> Turn::ScanBack(Column column, ByteView from, ByteView to,
       [&](const auto& shown) { return disk_.ScanBack(column, from, to, shown); }, visit);
 }
 
+// Beside a slow disk every row is probed, so that one that is in memory does not queue for it.
+bool Turn::Probe(Column column, ByteView key, std::optional<Bytes>& value) const {
+  if (!is_predicting_ || !rehearsal_->is_first_) return disk_.GetCached(column, key, value);
+  if (prefetches_.IsKeepingUp() && predictor_.SkipsProbe()) return false;
+  const bool has_hit = disk_.GetCached(column, key, value);
+  predictor_.OnProbe(has_hit);
+  return has_hit;
+}
+
 std::optional<Bytes> Turn::RehearseGet(Column column, ByteView key) const {
   std::optional<Bytes> value;
-  if (disk_.GetCached(column, key, value)) return value;
+  if (Probe(column, key, value)) return value;
   rehearsal_->Miss({column, Bytes(key)});
   return std::nullopt;
 }

@@ -12,6 +12,7 @@
 
 #include <set>
 
+#include "base/miss_predictor.h"
 #include "base/overlaid_scan.h"
 #include "base/ports.h"
 #include "base/prefetches.h"
@@ -26,10 +27,12 @@ class Turn final : public Storage {
   // kept, and what has been sent in the rehearsal is taken back. Nothing may be written at all.
   class Rehearsal {
    public:
-    Rehearsal(Turn& turn, std::size_t rows_ahead)
+    // `is_first` says that nothing has been fetched for this work yet.
+    Rehearsal(Turn& turn, std::size_t rows_ahead, bool is_first = false)
         : turn_(turn),
           outer_(std::exchange(turn.rehearsal_, this)),
           rows_ahead_(rows_ahead),
+          is_first_(is_first),
           messages_(turn.output_.messages.size()),
           replies_(turn.output_.replies.size()) {}
     ~Rehearsal() { turn_.rehearsal_ = outer_; }
@@ -46,6 +49,7 @@ class Turn final : public Storage {
     Turn& turn_;
     Rehearsal* outer_;
     std::size_t rows_ahead_;
+    bool is_first_;
     std::size_t messages_;
     std::size_t replies_;
     std::set<ReadAhead> misses_;
@@ -65,6 +69,21 @@ class Turn final : public Storage {
    private:
     Turn& turn_;
     bool was_lazy_;
+  };
+
+  // While one lives, a first rehearsal does not look for rows that are probably not in memory. It
+  // is meant for the values that clients read, which one predictor can judge together.
+  class PredictedReads {
+   public:
+    explicit PredictedReads(Turn& turn)
+        : turn_(turn), was_predicting_(std::exchange(turn.is_predicting_, true)) {}
+    ~PredictedReads() { turn_.is_predicting_ = was_predicting_; }
+    PredictedReads(const PredictedReads&) = delete;
+    PredictedReads& operator=(const PredictedReads&) = delete;
+
+   private:
+    Turn& turn_;
+    bool was_predicting_;
   };
 
   // `disk` outlives this.
@@ -127,6 +146,7 @@ class Turn final : public Storage {
   void Stage(Column column, Bytes key, std::optional<Bytes> value);
   const Write* Staged(Column column, ByteView key) const;
 
+  bool Probe(Column column, ByteView key, std::optional<Bytes>& value) const;
   std::optional<Bytes> RehearseGet(Column column, ByteView key) const;
   Done RehearseScan(Column column, ByteView from, ByteView to, Direction direction,
                     const std::function<bool(const Entry&)>& visit) const;
@@ -145,6 +165,8 @@ class Turn final : public Storage {
   BatchId sync_asked_;
   mutable bool wants_sync_ = false;
   bool is_lazy_ = false;
+  bool is_predicting_ = false;
+  mutable MissPredictor predictor_;
   std::uint64_t view_ = 1;
   Prefetches prefetches_;
   Rehearsal* rehearsal_ = nullptr;

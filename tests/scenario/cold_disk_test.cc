@@ -1,7 +1,7 @@
 // Nodes whose data is not in memory, and whose disks fall behind. Any read that waits for the disk,
 // of an entry that is not cached at that moment, is a violation here.
 
-#include "support/redis_regions.h"
+#include "support/redis_talk.h"
 
 namespace meridian::sim {
 namespace {
@@ -89,6 +89,71 @@ TEST_F(ColdDiskTest, AGetFetchesOnlyTheValueAndOtherCommandsFetchTheFirstElement
   };
   EXPECT_EQ(fetches_of("GET text", "text"), std::vector<std::ptrdiff_t>{1});
   EXPECT_EQ(fetches_of("HGET hash name", "hash"), std::vector<std::ptrdiff_t>{2});
+}
+
+class ColdGetsTest : public ColdDiskTest {
+ protected:
+  struct Lookups {
+    std::size_t in_vain = 0;
+    std::size_t by_readers = 0;
+  };
+
+  ColdGetsTest() {
+    for (std::size_t i = 0; i < kKeys; ++i) EXPECT_EQ(Say(1, "SET " + KeyOf(i) + " v"), "OK");
+    s.RunFor(seconds(20));
+    RestartAll();
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      CacheOf(node).WatchFetches([this](const Prefetch& prefetch) {
+        for (const ReadAhead& read : prefetch.reads)
+          fetched_ += read.column == Column::kData && read.rows_max == 0 ? 1U : 0U;
+      });
+    }
+    Get(16);  // The store turns out to be cold.
+  }
+
+  static std::string KeyOf(std::size_t number) { return "{slot}" + std::to_string(number); }
+  SimCache& CacheOf(std::uint32_t node) { return s.cluster().at(Scenario::Node(1, node)).cache(); }
+  std::size_t MissedRows() {
+    return CacheOf(1).missed_rows() + CacheOf(2).missed_rows() + CacheOf(3).missed_rows();
+  }
+  // Reads so many keys that have not been read since the restart.
+  Lookups Get(std::size_t keys) {
+    const Lookups before{MissedRows(), fetched_};
+    for (std::size_t i = 0; i < keys; ++i) EXPECT_EQ(Say(1, "GET " + KeyOf(next_++)), "v");
+    return {MissedRows() - before.in_vain, fetched_ - before.by_readers};
+  }
+  // The rows are then in the cache of the disk, but not among the decoded ones.
+  void WarmUp() {
+    for (std::uint32_t node = 1; node <= 3; ++node) CacheOf(node).Configure({}, Random(1));
+  }
+
+  static constexpr std::size_t kKeys = 400;
+  std::size_t next_ = 0;
+  std::size_t fetched_ = 0;
+};
+
+TEST_F(ColdGetsTest, EachLooksItsRowUpOnceExceptForASample) {
+  const Lookups lookups = Get(10 * MissPredictor::kReadsPerProbe);
+  EXPECT_EQ(lookups.by_readers, 10 * MissPredictor::kReadsPerProbe);
+  EXPECT_EQ(lookups.in_vain, 10U);
+}
+
+TEST_F(ColdGetsTest, AStoreThatHasBecomeWarmSoonNeedsNoReader) {
+  WarmUp();
+  EXPECT_GT(Get(5 * MissPredictor::kReadsPerProbe).by_readers, 0U);
+  EXPECT_EQ(Get(100).by_readers, 0U);
+}
+
+TEST_F(ColdGetsTest, ARowThatIsInMemoryDoesNotQueueForADiskThatHangs) {
+  ForEachNode(&SimProcess::SetReadsHang, true);
+  RedisTalk stuck(s, NodeOf(1));
+  stuck.Begin({{"GET", KeyOf(next_++)}});
+  s.RunFor(milliseconds(60));
+  WarmUp();
+  EXPECT_EQ(Get(10).by_readers, 0U);
+  EXPECT_TRUE(stuck.IsWaiting());
+  ForEachNode(&SimProcess::SetReadsHang, false);
+  EXPECT_THAT(stuck.Await(), testing::ElementsAre("v"));
 }
 
 TEST_F(ColdDiskTest, CatchingUpAndAuditingNeverWait) {

@@ -45,6 +45,7 @@ class LocalRows {
 
   // Whether a read has had to be ordered from the disk, so that nothing of this run counts.
   bool HasMissed() const { return turn_.HasMissed(); }
+  Turn::PredictedReads PredictMisses() { return Turn::PredictedReads(turn_); }
   bool TakeDamage() { return std::exchange(has_met_damage_, false); }
   std::size_t rows_touched() const { return rows_touched_; }
   void CountRows(std::size_t rows) { rows_touched_ += rows; }

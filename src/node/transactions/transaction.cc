@@ -56,6 +56,7 @@ class TransactionSlot final : public types::OrderedSlot {
   bool Contains(ByteView name) const override { return SlotOf(name) == run_.slot; }
   std::uint64_t DigestOf(ByteView name) override { return Open(name).Digest(); }
   bool LoadValue(ByteView name) override {
+    const Turn::PredictedReads predicted = run_.copy.PredictMisses();
     Open(name).LoadValue();
     return !run_.copy.HasMissed();
   }

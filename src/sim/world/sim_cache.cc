@@ -90,7 +90,9 @@ Result<Done> SimCache::ScanBack(Column column, ByteView from, ByteView to,
 bool SimCache::GetCached(Column column, ByteView key, std::optional<Bytes>& value) const {
   if (!MayMiss()) return Storage::GetCached(column, key, value);
   const bool is_evicted = options_.evicts_one_in != 0 && random_.OneIn(options_.evicts_one_in);
-  return !is_evicted && Hits(column, key) && disk_.GetCached(column, key, value);
+  const bool has_hit = !is_evicted && Hits(column, key) && disk_.GetCached(column, key, value);
+  if (!has_hit && column == Column::kData) ++missed_rows_;
+  return has_hit;
 }
 
 bool SimCache::ScanCached(Column column, ByteView from, ByteView to, Direction direction,

@@ -41,6 +41,8 @@ class SimCache final : public Storage {
   void OnWritten(const WriteBatch& batch);
   void Fetch(const Prefetch& prefetch);
   void WatchFetches(std::function<void(const Prefetch&)> watch) { watch_ = std::move(watch); }
+  // So many rows were looked up in memory in vain.
+  std::size_t missed_rows() const { return missed_rows_; }
   // Returns the first entry that was read unannounced since the last call.
   std::optional<std::string> TakeUnannounced() { return std::exchange(unannounced_, {}); }
 
@@ -69,6 +71,7 @@ class SimCache final : public Storage {
   mutable Random random_{1};
   mutable std::array<std::map<Bytes, Instant, std::less<>>, kColumnCount> touched_;
   mutable std::optional<std::string> unannounced_;
+  mutable std::size_t missed_rows_ = 0;
 };
 
 }  // namespace meridian::sim
