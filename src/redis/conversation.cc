@@ -80,13 +80,16 @@ std::string WhyTooLarge(const RespParser::Command& parsed, const CommandLimits& 
 Conversation::Conversation(const Surroundings& around, Client client, RespLimits limits)
     : around_(around), client_(std::move(client)), limits_(limits), parser_(limits) {}
 
-void Conversation::Receive(Moment now, ByteView bytes) {
+void Conversation::Receive(Moment now, ByteView bytes, bool is_continued) {
   last_event_at_ = now.monotonic;
   if (!bytes.empty()) parser_.Append(bytes);
   why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();
   if (around_.limits) limits_ = RespLimits::Of(around_.limits());
   RenewGrant();
+  while (is_continued && MayRead()) {
+    if (!ReadCommand(now)) return;
+  }
   GoOn(now);
 }
 

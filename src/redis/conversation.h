@@ -48,13 +48,16 @@ class Conversation {
   Conversation(const Conversation&) = delete;
   Conversation& operator=(const Conversation&) = delete;
 
-  void Receive(Moment now, ByteView bytes);
+  // If `is_continued`, the commands wait for the next call, so that they leave with its commands.
+  // That call has to follow at once, unless MayRead() has become false.
+  void Receive(Moment now, ByteView bytes, bool is_continued = false);
   // If `body` is empty, the answer is in the request's exchange.
   void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView body);
   // This holds until it is called again.
   void Allow(const MemoryShare& share) { room_.Allow(share); }
   // No more than so many are at the node at a time.
   std::vector<Request> TakeRequests(std::size_t at_once = kRequestsMax);
+  std::size_t requests_at_node() const { return asked_; }
   // Whether a request waits for memory that other connections hold. No event announces the end.
   bool AwaitsMemory() const { return awaits_memory_; }
   // After a write was refused as overloaded, no request leaves until Tick() has come at this time.

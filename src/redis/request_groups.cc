@@ -4,16 +4,12 @@
 #include <optional>
 #include <utility>
 
-#include "redis/write_window.h"
-
 namespace meridian::redis {
 namespace {
 
 // This bounds a group's programs, and again the room for its answers.
 constexpr std::size_t kGroupBytesMax = std::size_t{2} << 20;
 constexpr std::size_t kGroupedStepBytesMax = kGroupBytesMax / 16;
-// A whole window that returned at once would take its own queue for the shortest round trip.
-constexpr std::size_t kGroupWrittenBytesMax = WriteWindow::kBytesLeast;
 
 const api::Transact* GroupableStepIn(const api::Exchange& exchange) {
   const auto* const on_key = std::get_if<api::KeyCommand>(&exchange.command);
@@ -41,20 +37,18 @@ std::vector<RequestGroup> GroupRequests(std::vector<Conversation::Request> reque
   std::vector<RequestGroup> groups;
   std::optional<std::size_t> open;
   std::size_t bytes = 0;
-  std::size_t written = 0;
   for (Conversation::Request& request : requests) {
     const api::Transact* const step = GroupableStepIn(*request.exchange);
     if (step == nullptr) {
       groups.emplace_back().requests.push_back(std::move(request));
       continue;
     }
-    if (!open || bytes >= kGroupBytesMax || written >= kGroupWrittenBytesMax) {
+    if (!open || bytes >= kGroupBytesMax) {
       open = groups.size();
-      bytes = written = 0;
+      bytes = 0;
       groups.emplace_back();
     }
     bytes += std::max<std::size_t>(step->room, request.exchange->command_bytes);
-    if (step->writes) written += request.exchange->command_bytes;
     groups[*open].requests.push_back(std::move(request));
   }
   for (RequestGroup& group : groups) group.exchange = ExchangeOfAll(group.requests);

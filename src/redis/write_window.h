@@ -5,6 +5,9 @@
 // as fast as they ever have. Late answers and failures halve it in each round trip. The connections
 // of one thread share their first window, or hundreds of them would flood the node before any
 // answer came.
+//
+// Writes that leave together return together, so their round trip includes their own queue. If the
+// first one is long, the least window is therefore sent once, to measure the way without a queue.
 
 #pragma once
 
@@ -34,7 +37,9 @@ class WriteWindow {
   ~WriteWindow() { Release(in_flight_); }
 
   // A write of any size may leave while it is open.
-  bool IsOpen() const { return in_flight_ < UsableBytes(); }
+  bool IsOpen() const {
+    return in_flight_ < UsableBytes() && (until_measured_ == 0 || in_flight_ < kBytesLeast);
+  }
   void OnSent(std::size_t bytes) {
     in_flight_ += bytes;
     *all_in_flight_ += bytes;
@@ -43,6 +48,9 @@ class WriteWindow {
   void OnDone(std::size_t bytes, Duration took) {
     fastest_ = std::min(fastest_, took);
     if (took - fastest_ > kQueueingMax) return OnCongestion(bytes);
+    const bool is_first = !std::exchange(has_round_trip_, true);
+    if (is_first && took > kQueueingMax && in_flight_ > 2 * kBytesLeast)
+      until_measured_ = in_flight_ + 1;
     if (2 * in_flight_ > UsableBytes()) size_ += bytes / 4;
     Release(bytes);
   }
@@ -59,12 +67,16 @@ class WriteWindow {
   void Release(std::size_t bytes) {
     in_flight_ -= bytes;
     *all_in_flight_ -= bytes;
+    until_measured_ -= std::min(until_measured_, bytes);
   }
 
   const std::shared_ptr<std::size_t> all_in_flight_;
   std::size_t size_ = kBytesAtFirst;
   std::size_t in_flight_ = 0;
   Duration fastest_ = kRoundTripMax;
+  bool has_round_trip_ = false;
+  // Once so many more bytes are answered, one of them has left with the least window.
+  std::size_t until_measured_ = 0;
 };
 
 }  // namespace meridian::redis

@@ -38,6 +38,7 @@ class EmptyNode {
   // From now on requests wait for Release.
   void Hold() { hold_ = true; }
   std::size_t held() const { return held_; }
+  std::size_t requests() const { return requests_; }
   void Release() {
     hold_ = false;
     OnLoop([this] {
@@ -54,7 +55,6 @@ class EmptyNode {
     return drained->get_future();
   }
 
- private:
   void OnLoop(std::function<void()> action) {
     std::promise<void> done;
     boost::asio::post(context_, [&] {
@@ -63,7 +63,9 @@ class EmptyNode {
     });
     done.get_future().wait();
   }
-  // The tests send only GET, and MGET for keys of different slots.
+
+ private:
+  // The tests send only GET, SET, and MGET for keys of different slots.
   static api::ClientAnswer NullsFor(const api::Transact& step) {
     api::ProgramResult result;
     for (const std::vector<Bytes>& words : step.unit->commands)
@@ -72,6 +74,7 @@ class EmptyNode {
   }
   // It is a region of one node, with one broadcast at a time.
   void Serve(const std::shared_ptr<api::Exchange>& request, std::function<void(Bytes)> answered) {
+    ++requests_;
     const api::Command& command = request->command;
     if (const auto* broadcast = test::FindAs<api::Broadcast>(command)) {
       broadcaster_ = std::move(answered);
@@ -97,6 +100,7 @@ class EmptyNode {
       context_.get_executor()};
   std::atomic<bool> hold_ = false;
   std::atomic<std::size_t> held_ = 0;
+  std::atomic<std::size_t> requests_ = 0;
   std::vector<std::function<void()>> waiting_;
   std::function<void(Bytes)> broadcaster_;
   ConnectionLoops loops_;
@@ -208,6 +212,44 @@ TEST(RedisServerTest, WhoListensIsToldAndWhoDoesNotReadIsClosed) {
 std::string Converse(RawClient& client, const std::string& commands) {
   client.Send(commands + "\r\nPING end\r\n");
   return client.ReadThrough("$3\r\nend\r\n");
+}
+
+TEST(RedisServerTest, APipelineThatNeedsSeveralReadsMakesOneRequest) {
+  EmptyNode node({}, 0);
+  RawClient client(node.port());
+  Converse(client, "PING");
+  // The last key has the slot of the first.
+  Bytes pipeline;
+  for (int i = 0; i < 100; ++i)
+    pipeline += "SET {" + std::to_string(i % 99) + "} " + Bytes(400, 'v') + "\r\n";
+  node.OnLoop([&] { client.Send(pipeline + "QUIT\r\n"); });
+  EXPECT_EQ(client.ReadAll().size(), 101 * 5U);
+  EXPECT_EQ(node.requests(), 1U);
+}
+
+TEST(RedisServerTest, AConnectionMayUseTheRequestsOfIdleOnesUntilHalfOfAllAreInUse) {
+  redis::RedisOptions options;
+  options.requests_max = 200;
+  EmptyNode node(options, 0);
+  std::deque<RawClient> clients;
+  for (int i = 0; i < 20; ++i) Converse(clients.emplace_back(node.port()), "PING");
+  Bytes mget = "MGET";
+  for (int i = 0; i < 100; ++i) mget += " {" + std::to_string(i) + "}";
+  const auto held_after = [&](RawClient& client) {
+    const std::size_t before = node.requests();
+    client.Send(mget + "\r\n");
+    EXPECT_TRUE(Eventually([&] { return node.requests() > before; }));
+    node.OnLoop([] {});
+    return node.held();
+  };
+  node.Hold();
+  EXPECT_EQ(held_after(clients[0]), 100U);
+  EXPECT_EQ(node.requests(), 1U);
+  EXPECT_EQ(held_after(clients[1]), 100U + 200 / 20);
+  node.Release();
+  for (RawClient* const client : {&clients[0], &clients[1]}) Converse(*client, "PING");
+  node.Hold();
+  EXPECT_EQ(held_after(clients[2]), 110U + 100) << "The places have come back.";
 }
 
 TEST(RedisServerTest, ClientsShareScriptsChannelsAndTheClientListWhateverTheirThreads) {

@@ -67,6 +67,7 @@ class StepGroupsTest : public ThreeReplicas {
 TEST_F(StepGroupsTest, AHundredScatteredKeysTakeOneRequestForEachNode) {
   for (const Duration idle : {Duration{}, Duration(seconds(20))}) {
     s_.RunFor(idle);
+    EXPECT_EQ(RequestsOf(OnScatteredKeys("SET", {Bytes(2500, 'v')})), 3U);
     EXPECT_EQ(RequestsOf(OnScatteredKeys("SET", {"value"})), 3U);
     EXPECT_EQ(RequestsOf(OnScatteredKeys("GET")), 3U);
     EXPECT_EQ(RequestsOf({WithScatteredKeys("MGET")}), 3U);

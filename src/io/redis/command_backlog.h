@@ -1,7 +1,8 @@
 // The bytes that a client has sent while it reads no replies, and that are not parsed yet.
 //
 // Blocking clients send a whole pipeline before they read. If the node stopped reading as well,
-// both would wait forever.
+// both would wait forever. The pieces of a pipeline that has arrived at once are collected here
+// too.
 
 #pragma once
 
@@ -20,6 +21,7 @@ class CommandBacklog {
       : budget_(&budget), bytes_max_(bytes_max) {}
 
   bool empty() const { return chunks_.empty(); }
+  std::size_t bytes() const { return bytes_; }
   bool HasRoom() const { return bytes_ < bytes_max_ && (empty() || chunks_.back().share); }
 
   // This keeps the bytes even if there is no room.

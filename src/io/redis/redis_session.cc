@@ -18,10 +18,6 @@ constexpr std::string_view kTooMany = "-ERR max number of clients reached\r\n";
 constexpr std::string_view kEncrypted =
     "-ERR this port is encrypted: connect with TLS (rediss://), or start the node with "
     "MERIDIAN_REDIS_TLS=optional\r\n";
-constexpr std::string_view kOverflow =
-    "ERR too many commands were sent before their replies were read; this one and all after it "
-    "were not run. Send shorter pipelines";
-constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
 constexpr Duration kAskAgainAfter = std::chrono::milliseconds(5);
 constexpr Duration kSubscriberStalledAfter = std::chrono::seconds(1);
 constexpr Duration kLeaveWithin = std::chrono::seconds(1);
@@ -29,6 +25,10 @@ constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
 constexpr std::uint64_t kSweepsPerIdleCheck = 30;
 constexpr std::size_t kRequestsLeast = 4;  // that a connection may always have at the node
+
+std::size_t LeftOf(std::size_t most, std::size_t used) {
+  return most - std::min(most, used);
+}
 
 std::string ClientAddressOf(const tcp::endpoint& end, const boost::system::error_code& gone) {
   return gone ? "?" : JoinHostPort(UnmappedHost(end.address().to_string()), end.port());
@@ -120,58 +120,6 @@ bool RedisSession::HasStalledFor(Duration time) const {
   return !writing_.empty() && Now().monotonic - written_at_ >= time;
 }
 
-// A client that reads its replies is slowed down instead, so it never gets the error.
-bool RedisSession::WantsInput() const {
-  if (has_overflowed_ || (backlog_.empty() && conversation_.MayRead())) return true;
-  return !IsStranger() &&
-         HasStalledFor(backlog_.HasRoom() ? kStalledAfter : shared_->options.overflow_after);
-}
-
-void RedisSession::WatchForStall() {
-  if (writing_.empty() || std::exchange(is_watching_, true)) return;
-  const auto timer = std::make_shared<asio::steady_timer>(stream_.get_executor(), kStalledAfter);
-  timer->async_wait([self = shared_from_this(), timer](const Code&) {
-    self->is_watching_ = false;
-    self->Read();
-  });
-}
-
-void RedisSession::TakeInput(ByteView bytes) {
-  has_overflowed_ |= !backlog_.HasRoom() && HasStalledFor(shared_->options.overflow_after);
-  if (has_overflowed_) return;
-  if (!backlog_.empty() || !conversation_.MayRead()) return backlog_.Push(bytes);
-  conversation_.Receive(Now(), bytes);
-}
-
-void RedisSession::ParseBacklog() {
-  while (!backlog_.empty() && conversation_.MayRead()) conversation_.Receive(Now(), backlog_.Pop());
-  if (has_overflowed_ && backlog_.empty()) conversation_.EndWith(Now(), kOverflow);
-}
-
-void RedisSession::Read() {
-  if (is_reading_ || is_closed_ || is_lingering_) return;
-  if (!WantsInput()) return WatchForStall();
-  is_reading_ = true;
-  stream_.async_read_some(
-      asio::buffer(buffer_),
-      [self = shared_from_this()](Code error, std::size_t size) { self->OnRead(error, size); });
-}
-
-void RedisSession::OnRead(Code error, std::size_t size) {
-  is_reading_ = false;
-  loop_->DisconnectKilled();  // Nothing that is sent after the reply to CLIENT KILL may run.
-  if (is_closed_) return;
-  loop_->activity.input_bytes.Add(size);
-  if (error && (is_lingering_ || error != asio::error::eof)) return Close();
-  if (error) {
-    has_all_ = is_reading_ = true;
-    return GoOn();
-  }
-  if (is_lingering_) return Linger();
-  TakeInput({buffer_.data(), size});
-  GoOn();
-}
-
 void RedisSession::GoOnSoon() {
   if (std::exchange(goes_on_, true)) return;
   asio::post(stream_.get_executor(), [self = shared_from_this()] {
@@ -203,11 +151,24 @@ void RedisSession::GoOn() {
   Read();
 }
 
+void RedisSession::CountRequests(std::size_t requests) {
+  if (requests != requests_) shared_->requests += requests - std::exchange(requests_, requests);
+}
+
+// An equal share is always there. But most connections of a pool are idle, so any may take more
+// until half of the places are in use.
+std::size_t RedisSession::ShareOfRequests() {
+  CountRequests(conversation_.requests_at_node());
+  const std::size_t most = shared_->options.requests_max;
+  const std::size_t with_spare = requests_ + LeftOf(most / 2, shared_->requests);
+  return std::clamp(std::max(most / shared_->connections, with_spare), kRequestsLeast,
+                    Conversation::kRequestsMax);
+}
+
 // What is refused at once is answered within the call.
 void RedisSession::Ask() {
   if (std::exchange(is_asking_, true)) return;
-  const std::size_t share = std::clamp(shared_->options.requests_max / shared_->connections,
-                                       kRequestsLeast, Conversation::kRequestsMax);
+  const std::size_t share = ShareOfRequests();
   for (auto requests = conversation_.TakeRequests(share); !requests.empty();
        requests = conversation_.TakeRequests(share)) {
     if (requests.size() == 1) {
@@ -219,6 +180,7 @@ void RedisSession::Ask() {
                                  : AskTogether(std::move(group));
     }
   }
+  CountRequests(is_closed_ ? 0 : conversation_.requests_at_node());
   is_asking_ = false;
 }
 
@@ -334,12 +296,11 @@ void RedisSession::CountBytes() {
 void RedisSession::ShareMemory() {
   CountBytes();
   const RedisOptions& options = shared_->options;
-  const auto left = [](std::size_t most, std::size_t used) { return most - std::min(most, used); };
   const std::size_t used = shared_->bytes.used();
   MemoryShare share;
   if (used > options.bytes_max / 16) share.ahead_bytes = RedisShared::kSmall;
-  share.free_bytes = left(options.bytes_max / 8 * 7, used);
-  share.sendable_bytes = left(options.large_requests_bytes_max, shared_->large_requests.used());
+  share.free_bytes = LeftOf(options.bytes_max / 8 * 7, used);
+  share.sendable_bytes = LeftOf(options.large_requests_bytes_max, shared_->large_requests.used());
   share.unwritten_bytes = writing_.size();
   share.command_bytes_max = std::min(share.command_bytes_max, options.bytes_max / 4);
   conversation_.Allow(share);
@@ -414,10 +375,7 @@ void RedisSession::Linger() {
     Code ignored;
     stream_.socket().shutdown(tcp::socket::shutdown_send, ignored);
   }
-  if (std::exchange(is_reading_, true)) return;
-  stream_.async_read_some(
-      asio::buffer(buffer_),
-      [self = shared_from_this()](Code error, std::size_t size) { self->OnRead(error, size); });
+  if (!is_reading_) StartReading();
 }
 
 // A token that has ended, or was replaced, keeps nobody listening.
@@ -459,6 +417,7 @@ void RedisSession::Close() {
   SetCounted(is_follower_, false, shared_->sentinel.followers);
   SetCounted(hears_switches_, false, shared_->sentinel.subscribers);
   for (const api::SettlePops& pops : conversation_.TakeUndelivered()) TellOfPops(loop_, pops);
+  CountRequests(0);
   share_ = {};
   requests_share_ = {};
   backlog_.Clear();

@@ -110,6 +110,7 @@ struct RedisShared {
   std::deque<ClientList> client_lists;  // There is one for each loop.
 
   std::atomic<std::size_t> connections = 0;
+  std::atomic<std::size_t> requests = 0;  // So many of all connections are at the machine.
   std::atomic<std::size_t> blocked = 0;
   std::atomic<std::uint64_t> last_id = 0;
 
@@ -185,7 +186,10 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
 
   void OnHandshake(const std::string& why);
   void Read();
+  void StartReading();
   bool WantsInput() const;
+  // Whether more bytes have arrived with the `size` that were read, and should leave with them.
+  bool IsContinued(std::size_t size) const;
   // Whether replies wait, and the client has taken none of their bytes for this long.
   bool HasStalledFor(Duration time) const;
   // Tries to read again in a moment, for the client may have stalled by then.
@@ -198,6 +202,9 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void GoOnSoon();
   void GoOn();
   void Ask();
+  // Returns how many requests this connection may have at the machine.
+  std::size_t ShareOfRequests();
+  void CountRequests(std::size_t requests);
   void AskAlone(Conversation::Request request);
   void AskTogether(meridian::redis::RequestGroup group);
   void AskHome(Conversation::Request request);
@@ -231,6 +238,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   SharedByteBudget::Share share_;
   SharedByteBudget::Share requests_share_;
   std::uint64_t commands_ = 0;  // that were counted
+  std::size_t requests_ = 0;    // So many are counted as being at the machine.
   std::uint64_t sweeps_ = 0;
   Instant deadline_ = kNever;
   Instant gone_by_ = kNever;  // This is set once it has been sent away.

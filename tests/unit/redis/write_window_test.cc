@@ -47,6 +47,15 @@ TEST_F(WriteWindowTest, ItGrowsOverALongWayThatHasNoQueue) {
   EXPECT_GT(RoundTrip(300), kWritesAtFirst * 3 / 2);
 }
 
+TEST_F(WriteWindowTest, ALongFirstRoundTripIsMeasuredAgainWithoutItsOwnQueue) {
+  Pipeline(200);
+  EXPECT_EQ(RoundTrip(300), kWritesAtFirst);
+  EXPECT_EQ(RoundTrip(40), WriteWindow::kBytesLeast / kValueBytes);
+  const std::size_t whole = RoundTrip(300);
+  EXPECT_GE(whole, kWritesAtFirst);
+  EXPECT_LE(RoundTrip(300), whole / 2 + 1);
+}
+
 TEST_F(WriteWindowTest, ItDoesNotGrowWhileItIsHardlyUsed) {
   for (int i = 0; i < 50; ++i) {
     Pipeline(1);
