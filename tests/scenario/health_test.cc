@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "support/redis_regions.h"
+#include "support/redis_talk.h"
 #include "support/three_replicas.h"
 
 namespace meridian::sim {
@@ -105,6 +105,17 @@ TEST_F(AilingNodesTest, ASetThatLowDisksRefuseLeavesWhatItWouldHaveReplaced) {
     EXPECT_THAT(r_.Say(a_, command), HasSubstr("ERR the disk of")) << command;
     EXPECT_EQ(r_.Say(a_, "ZRANGE k 0 -1"), "ada") << command;
   }
+}
+
+TEST_F(AilingNodesTest, ASetThatLowDisksRefuseFailsNoOtherCommandOfItsPipeline) {
+  ASSERT_EQ(r_.Say(a_, "MSET {t}a 1 {t}b 2"), "OK");
+  SetRoom({a_, b_, c_}, DiskRoom::kLow);
+  const auto refused = HasSubstr("nearly full");
+  RedisTalk talk(s_, c_);
+  EXPECT_THAT(talk.Send(CommandsOf("GET {t}a, SET {t}c 3", "k")),
+              testing::ElementsAre("1", refused));
+  EXPECT_THAT(talk.Send(CommandsOf("DEL {t}a, SET {t}c 3, GET {t}b, INCR {t}b", "k")),
+              testing::ElementsAre("1", refused, "2", refused));
 }
 
 TEST_F(AilingNodesTest, DisksThatWriteNothingStillServeRankings) {

@@ -129,7 +129,8 @@ void OnStep(Call& call, std::size_t followers) {
   }
   call.goes_alone = true;
   call.may_have_written = false;
-  if (followers != 0 && !LacksMajority(answer)) return SendStep(call);
+  const bool hits_all = LacksMajority(answer) && !api::IsRefusalOfValues(answer);
+  if (followers != 0 && !hits_all) return SendStep(call);
   const std::optional<Fallback> fallback = FallbackAfter(call, answer);
   if (!fallback) return call.FailWith(answer);
   CountFallback(call, *fallback);
