@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from tests.harness.case import SandboxTest
 from tests.harness.checks import eventually
 from tests.harness.programs import raise_file_limit
+from tests.harness.resp import plain
 
 CREDENTIALS = "home/credentials/admin.keys"
 
@@ -74,6 +75,17 @@ class EncryptedTest(SandboxTest):
         self.assertEqual(self.request(7201, "/kv/cart")[0]["value"], "tea")
         (self.folder / "cursor").write_text(cursor)
         self.assertIn("count-1", self.shell("meridian changes -n cache --cursor cursor"))
+
+    def test_a_client_that_ends_its_sending_without_notice_gets_all_replies(self) -> None:
+        self.sandbox(options="--encrypted")
+        token = self.issue_token()
+        redis = self.connect(7131, CREDENTIALS)
+        redis("AUTH", token)
+        eventually(lambda: redis("SET", "up", "x"))
+        redis.send(*(("SET", f"key-{at}", "v" * 1000) for at in range(100)), ("GET", "up"))
+        # The socket's own shutdown would also give up its TLS session.
+        socket.socket.shutdown(redis.link, socket.SHUT_WR)
+        self.assertEqual([plain(redis.read()) for _ in range(101)], ["OK"] * 100 + ["x"])
 
     def test_every_port_closes_silent_connections_and_keeps_serving(self) -> None:
         raise_file_limit()

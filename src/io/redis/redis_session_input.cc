@@ -72,7 +72,9 @@ void RedisSession::OnRead(Code error, std::size_t size) {
   loop_->DisconnectKilled();  // Nothing that is sent after the reply to CLIENT KILL may run.
   if (is_closed_) return;
   loop_->activity.input_bytes.Add(size);
-  if (error && (is_lingering_ || error != asio::error::eof)) return Close();
+  // Commands say where they end, so one that was cut short without TLS's notice cannot run.
+  const bool has_ended = error == asio::error::eof || error == asio::ssl::error::stream_truncated;
+  if (error && (is_lingering_ || !has_ended)) return Close();
   if (error) {
     has_all_ = is_reading_ = true;
     return GoOn();
