@@ -19,6 +19,8 @@ namespace {
 
 constexpr std::size_t kFollowersMax = 127;
 constexpr std::size_t kFollowersBytesMax = std::size_t{256} << 10;
+// Only reading on shows that a client has gone while its login waits for a blocked command.
+constexpr std::size_t kBytesBehindALoginMax = std::size_t{16} << 10;
 
 bool NeedsLoadedRegion(const RedisCommand& command) {
   return command.Has(kHealthCheck) ||
@@ -54,9 +56,9 @@ std::vector<Bytes> LanesOf(const Call& call) {
   return lanes;
 }
 
-std::size_t BytesOfWords(const Call& call) {
+std::size_t BytesOfWords(const std::vector<Bytes>& words) {
   std::size_t bytes = 0;
-  for (const Bytes& word : call.words) bytes += word.size();
+  for (const Bytes& word : words) bytes += word.size();
   return bytes;
 }
 
@@ -87,10 +89,8 @@ void Conversation::Receive(Moment now, ByteView bytes, bool is_continued) {
   databases_ = around_.databases();
   if (around_.limits) limits_ = RespLimits::Of(around_.limits());
   RenewGrant();
-  while (is_continued && MayRead()) {
-    if (!ReadCommand(now)) return;
-  }
-  GoOn(now);
+  for (bool reads = is_continued; reads;) reads = ReadCommand(now);
+  if (!is_continued || !MayRead()) GoOn(now);
 }
 
 // Keys may have been replaced, and the token may have ended.
@@ -113,6 +113,7 @@ void Conversation::GoOn(Moment now) {
 
 // The database of later commands depends on whether a transaction that selects one is run.
 bool Conversation::MayRead() const {
+  if (login_ && parser_.bytes() >= kBytesBehindALoginMax) return false;
   if (!calls_.empty() && calls_.back().queued && calls_.back().queued->selects) return false;
   const std::size_t held = replies_.size() + waiting_bytes_ + word_bytes_;
   return !ends_ && calls_.size() < kCallsMax && held < room_.share().ahead_bytes;
@@ -139,9 +140,15 @@ Call& Conversation::AddCall(Moment now) {
 }
 
 bool Conversation::ReadCommand(Moment now) {
-  if (!MayRead()) return false;
+  if (login_ ? ends_ || !calls_.empty() : !MayRead()) return false;
   parser_.Use(Limits());
-  std::optional<RespParser::Command> command = parser_.Next();
+  std::optional<RespParser::Command> command = login_ ? std::exchange(login_, {}) : parser_.Next();
+  const bool waits = command && !calls_.empty() && ChangesRights(*command);
+  login_bytes_ = waits ? BytesOfWords(command->words) : 0;
+  if (waits) {
+    login_ = std::move(command);
+    return false;
+  }
   if (command) {
     Admit(AddCall(now), std::move(*command));
     return true;
@@ -149,6 +156,12 @@ bool Conversation::ReadCommand(Moment now) {
   if (parser_.error().empty()) return false;
   AddLastError(now, "ERR " + parser_.error());
   return true;
+}
+
+bool Conversation::ChangesRights(const RespParser::Command& parsed) const {
+  if (!around_.check || parsed.words.empty()) return false;
+  const RedisCommand* const command = FindCommand(parsed.words[0]);
+  return command != nullptr && command->Has(kBeforeAuth) && !command->Has(kEndsConnection);
 }
 
 void Conversation::AddLastError(Moment now, ByteView error) {
@@ -160,7 +173,7 @@ void Conversation::AddLastError(Moment now, ByteView error) {
 
 void Conversation::EndWith(Moment now, ByteView error) {
   GoOn(now);
-  if (!MayRead()) return;
+  if (!MayRead() || login_) return;
   AddLastError(now, error);
   GoOn(now);
 }
@@ -187,7 +200,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   if (call.command->use == Use::kWrites) client_.NoteWriteTo(call.database);
   call.is_done = multi_.Admit(call);
   client_.queued_commands = multi_.queued_commands();
-  call.word_bytes = BytesOfWords(call) + (call.queued ? call.queued->bytes : 0);
+  call.word_bytes = BytesOfWords(call.words) + (call.queued ? call.queued->bytes : 0);
   word_bytes_ += call.word_bytes;
   if (!call.is_done && UseOf(call) == Use::kConnection) return RunAtOnce(call);
   // A command that was queued is counted with its EXEC.
@@ -283,7 +296,7 @@ bool Conversation::MayShareStep(const Call& leader, const Call& call) const {
 }
 
 bool Conversation::Follow(Call& leader, Call& call) const {
-  const std::size_t bytes = leader.follower_bytes + BytesOfWords(call);
+  const std::size_t bytes = leader.follower_bytes + BytesOfWords(call.words);
   const bool fits = leader.followers.size() < kFollowersMax && bytes <= kFollowersBytesMax;
   if (!fits || !MayShareStep(leader, call)) return false;
   leader.follower_bytes = bytes;

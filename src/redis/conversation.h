@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -114,7 +115,7 @@ class Conversation {
     return input_bytes() + word_bytes_ + replies_.size() + waiting_bytes_ + room_.reserved_bytes();
   }
   // This part of it belongs to commands that have not begun.
-  std::size_t input_bytes() const { return parser_.bytes() + multi_.bytes(); }
+  std::size_t input_bytes() const { return parser_.bytes() + login_bytes_ + multi_.bytes(); }
   std::size_t large_request_bytes() const { return room_.large_request_bytes(); }
   std::uint64_t commands() const { return commands_; }
 
@@ -128,6 +129,7 @@ class Conversation {
 
   void GoOn(Moment now);
   bool ReadCommand(Moment now);
+  bool ChangesRights(const RespParser::Command& parsed) const;
   bool BeginNext(Moment now);
   // Returns false if the call has to wait for an earlier one.
   bool Gather(Call& call);
@@ -178,6 +180,10 @@ class Conversation {
   Client client_;
   RespLimits limits_;
   RespParser parser_;
+  // A request is checked against the client's rights when it is made. So a command that changes
+  // them waits here until all before it have been replied to.
+  std::optional<RespParser::Command> login_;
+  std::size_t login_bytes_ = 0;
   RunningKeys running_;
   Multi multi_;
   std::deque<Call> calls_;        // not replied to yet, in order

@@ -139,6 +139,32 @@ TEST_F(ConversationTest, ATokenMayAllowReadingAlone) {
   EXPECT_THAT(Say("SET a 1"), testing::StartsWith("-NOPERM \"web\" has the role read"));
 }
 
+TEST_F(ConversationTest, ALoginChangesNoRightsOfTheCommandsBeforeIt) {
+  WantTokens();
+  around.check = [](std::string_view token) -> Result<api::Grant> {
+    return api::Grant{"web", token == "read" ? api::Role::kRead : api::Role::kWrite, {}, 0};
+  };
+  const std::string refused = "-NOPERM [^\r]*\r\n";
+  EXPECT_THAT(Say("AUTH read\r\nSET a 1\r\nAUTH write\r\nGET a"),
+              testing::MatchesRegex("\\+OK\r\n" + refused + "\\+OK\r\n\\$-1\r\n"));
+  EXPECT_THAT(Say("SET a 1\r\nMSET a 2 b 2\r\nHELLO 2 AUTH web read\r\nSET a 3"),
+              testing::MatchesRegex("\\+OK\r\n\\+OK\r\n\\*14.*" + refused));
+  EXPECT_EQ(Say("GET a\r\nRESET\r\nGET a"),
+            Text("2") + "+RESET\r\n-NOAUTH Authentication required.\r\n");
+}
+
+TEST_F(ConversationTest, APieceThatEndsBehindALoginBeginsWhatTheLoginWaitsFor) {
+  WantTokens();
+  Say("AUTH good");
+  conversation->Receive(node.now(), "SET a 1\r\nAUTH good\r\n", true);
+  ASSERT_TRUE(conversation->MayRead());
+  conversation->Receive(node.now(), Texts({"SET", "b", Bytes(20'000, 'v')}), true);
+  ASSERT_FALSE(conversation->MayRead());
+  Answer(conversation->TakeRequests());
+  Answer(conversation->TakeRequests());
+  EXPECT_EQ(conversation->TakeReplies(), kOk + kOk + kOk);
+}
+
 TEST_F(ConversationTest, ATokenThatHasEndedIsNoneAnyMore) {
   WantTokens();
   Say("AUTH good");
