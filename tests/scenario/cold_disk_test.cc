@@ -128,19 +128,20 @@ class ColdGetsTest : public ColdDiskTest {
   }
 
   static constexpr std::size_t kKeys = 400;
+  static constexpr std::size_t kReadsPerProbe = MissPredictor::kReadsPerProbe;
   std::size_t next_ = 0;
   std::size_t fetched_ = 0;
 };
 
 TEST_F(ColdGetsTest, EachLooksItsRowUpOnceExceptForASample) {
-  const Lookups lookups = Get(10 * MissPredictor::kReadsPerProbe);
-  EXPECT_EQ(lookups.by_readers, 10 * MissPredictor::kReadsPerProbe);
+  const Lookups lookups = Get(10 * kReadsPerProbe);
+  EXPECT_EQ(lookups.by_readers, 10 * kReadsPerProbe);
   EXPECT_EQ(lookups.in_vain, 10U);
 }
 
 TEST_F(ColdGetsTest, AStoreThatHasBecomeWarmSoonNeedsNoReader) {
   WarmUp();
-  EXPECT_GT(Get(5 * MissPredictor::kReadsPerProbe).by_readers, 0U);
+  EXPECT_GT(Get(5 * kReadsPerProbe).by_readers, 0U);
   EXPECT_EQ(Get(100).by_readers, 0U);
 }
 
