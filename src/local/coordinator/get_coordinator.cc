@@ -147,6 +147,7 @@ void GetCoordinator::FailIfHopeless(PendingGet& get) {
   if (may_answer >= get.quorum.needed()) return;
   ++counters_.too_few_up;
   get.outcome.status = OutcomeStatus::kTooFewUp;
+  get.outcome.reached = may_answer;
   get.outcome.asked = get.sloppy ? get.list->nodes.size() : get.list->primaries;
   get.outcome.sloppy = get.sloppy;
   get.quorum.RecordDeadline();
@@ -266,7 +267,7 @@ bool GetCoordinator::SettleGet(Moment now, GetMap::iterator get) {
   PendingGet& pending = get->second;
   if (pending.quorum.verdict() == ReadQuorum::Verdict::kPending) return false;
   Outcome& outcome = pending.outcome;
-  outcome.reached = pending.quorum.answers();
+  if (outcome.status != OutcomeStatus::kTooFewUp) outcome.reached = pending.quorum.answers();
   if (pending.quorum.verdict() == ReadQuorum::Verdict::kFailed) {
     outcome.missing = pending.quorum.missing();
     if (outcome.status == OutcomeStatus::kDone) {

@@ -157,20 +157,20 @@ void RangeCoordinator::Step(Moment now, std::uint64_t id, Pending& read) {
   timers_.Arm(std::min(now.monotonic + read.order.timeout / kStepsPerTimeout, read.deadline), id);
 }
 
-bool RangeCoordinator::IsHopeless(const Pending& read) const {
+std::size_t RangeCoordinator::PossibleAnswers(const Pending& read) const {
   const topology::PreferenceList* const list = ring_.ListOf(read.order.partition);
-  if (list == nullptr) return true;
+  if (list == nullptr) return 0;
   std::size_t may_answer = read.answers.size();
   for (const NodeId node : HealthyOf(*list, liveness_, self()).primaries) {
     const bool has = std::ranges::find(read.answers, node, &Answer::from) != read.answers.end();
     may_answer += has || node == self() ? 0U : 1U;
   }
-  return may_answer < read.order.r;
+  return may_answer;
 }
 
 void RangeCoordinator::Settle(ReadMap::iterator at) {
   if (at->second.answers.size() >= at->second.order.r) return End(at, OutcomeStatus::kDone);
-  if (IsHopeless(at->second)) End(at, OutcomeStatus::kTooFewUp);
+  if (PossibleAnswers(at->second) < at->second.order.r) End(at, OutcomeStatus::kTooFewUp);
 }
 
 void RangeCoordinator::End(ReadMap::iterator at, OutcomeStatus status) {
@@ -178,7 +178,8 @@ void RangeCoordinator::End(ReadMap::iterator at, OutcomeStatus status) {
   RangeOutcome outcome;
   outcome.end.ticket = read.order.ticket;
   outcome.end.status = status;
-  outcome.end.reached = read.answers.size();
+  outcome.end.reached =
+      status == OutcomeStatus::kTooFewUp ? PossibleAnswers(read) : read.answers.size();
   outcome.end.needed = read.order.r;
   outcome.end.sloppy = false;
   outcome.end.after = read.after;

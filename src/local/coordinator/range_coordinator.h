@@ -108,7 +108,8 @@ class RangeCoordinator {
   // Primaries that were not asked yet, so that `count` answers more may come.
   void Ask(Moment now, std::uint64_t id, Pending& read, std::size_t count);
   void Step(Moment now, std::uint64_t id, Pending& read);
-  bool IsHopeless(const Pending& read) const;
+  // How many replicas have answered, or are up and still may.
+  std::size_t PossibleAnswers(const Pending& read) const;
   void Settle(ReadMap::iterator at);
   void End(ReadMap::iterator at, OutcomeStatus status);
   static void MergeSummaries(const Pending& read, RangeOutcome& outcome);

@@ -71,6 +71,16 @@ api::ClientAnswer NothingObserved(const local::Outcome& outcome, Shown shown) {
                        "a read"));
 }
 
+api::ClientAnswer TooFewUp(const local::Outcome& outcome) {
+  return Refused(
+      api::Status::kUnavailable,
+      std::to_string(outcome.reached) + " of " + std::to_string(outcome.asked) +
+          (outcome.sloppy ? " nodes can serve this key" : " replicas are up") + ", and " +
+          std::to_string(outcome.needed) + " are needed; " +
+          (outcome.sloppy ? "try again when more are back, or use a weaker consistency"
+                          : "use a weaker consistency, or allow fallback nodes (sloppy)"));
+}
+
 api::ClientAnswer IdTooOld() {
   return Refused(api::Status::kGone,
                  "the generation of this id has expired, and this attempt did not count; an "
@@ -110,10 +120,10 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
   switch (outcome.status) {
     case OutcomeStatus::kDone: break;
     case OutcomeStatus::kTimedOut: {
-      api::ClientAnswer answer =
-          Refused(api::Status::kTimeout,
-                  Reached(topology, outcome) + (Writes(shown) ? "; the write may surface later"
-                                                              : "; try again or ask for fewer"));
+      api::ClientAnswer answer = Refused(
+          api::Status::kTimeout, Reached(topology, outcome) +
+                                     (Writes(shown) ? "; the write may surface later"
+                                                    : "; try again, or use a weaker consistency"));
       answer.maybe = Writes(shown);
       return answer;
     }
@@ -123,13 +133,7 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
                      "write one back with the context you get");
     case OutcomeStatus::kNotReady:
       return Refused(api::Status::kUnavailable, "this node is starting; try another or try again");
-    case OutcomeStatus::kTooFewUp:
-      return Refused(api::Status::kUnavailable,
-                     std::to_string(outcome.reached) + " of " + std::to_string(outcome.asked) +
-                         (outcome.sloppy ? " nodes" : " replicas") + " are up, and " +
-                         std::to_string(outcome.needed) + " are needed; " +
-                         (outcome.sloppy ? "ask for fewer, or try again"
-                                         : "ask for fewer, or allow fallback nodes (sloppy)"));
+    case OutcomeStatus::kTooFewUp: return TooFewUp(outcome);
     case OutcomeStatus::kHintsFull: {
       api::ClientAnswer answer =
           Refused(api::Status::kUnavailable,

@@ -282,6 +282,17 @@ TEST_F(SloppyGetTest, AStrictOneAsksNobodyElse) {
   EXPECT_TRUE(node_.End().messages.empty());
 }
 
+TEST_F(SloppyGetTest, ARefusalCountsTheReplicasThatAreUpAndHaveNotAnsweredYet) {
+  const crdt::RowKey key = KeyThat(true);
+  Down({OthersOf(key, true).front()});
+  GetOrder all = GetOf(3, key);
+  all.sloppy = false;
+  coordinator_.Get(At(0), all);
+  const Outcome outcome = TakeOutcome();
+  EXPECT_EQ(outcome.status, OutcomeStatus::kTooFewUp);
+  EXPECT_EQ(outcome.reached, 2U);
+}
+
 TEST_F(SloppyGetTest, HalfwayTheFallbacksAreAskedTooWhenPrimariesAreSilent) {
   const crdt::RowKey key = KeyThat(true);
   coordinator_.Get(At(0), GetOf(2, key));

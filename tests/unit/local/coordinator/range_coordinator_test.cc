@@ -183,5 +183,13 @@ TEST_F(RangeCoordinatorTest, WithoutEnoughPrimariesItFailsAtOnce) {
   EXPECT_EQ(Outcome().end.status, OutcomeStatus::kTooFewUp);
 }
 
+TEST_F(RangeCoordinatorTest, ARefusalCountsTheReplicasThatAreUpAndHaveNotAnsweredYet) {
+  node_.liveness.Set({3}, PeerState::kDown);
+  Read(3);
+  const RangeOutcome outcome = Outcome();
+  EXPECT_EQ(outcome.end.status, OutcomeStatus::kTooFewUp);
+  EXPECT_EQ(outcome.end.reached, 2U);
+}
+
 }  // namespace
 }  // namespace meridian::local

@@ -63,6 +63,16 @@ TEST_F(OutcomeAnswerTest, ATimeoutNamesTheRegionsThatWereWaitedFor) {
   EXPECT_NE(Get().message.find(topology.regions[1].name), std::string::npos) << Get().message;
 }
 
+TEST_F(OutcomeAnswerTest, ARefusalSaysHowManyNodesCanServeAndHowManyAreNeeded) {
+  outcome.status = OutcomeStatus::kTooFewUp;
+  outcome.reached = 1;
+  outcome.asked = 3;
+  outcome.needed = 2;
+  EXPECT_TRUE(Get().message.starts_with("1 of 3 nodes can serve this key, and 2 are needed"));
+  outcome.sloppy = false;
+  EXPECT_TRUE(Get().message.starts_with("1 of 3 replicas are up, and 2 are needed"));
+}
+
 TEST_F(OutcomeAnswerTest, AContextIsGivenOnlyWhenThereIsSomethingToCover) {
   EXPECT_TRUE(Get().context.empty());
   outcome.token.own = crdt::Dot{{1}, 1};
