@@ -132,8 +132,9 @@ add_test(NAME lint_test COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/lint_
 add_test(NAME dependencies
          COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/dependencies_test.py)
 add_test(NAME python_imports COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/imports_test.py)
+add_test(NAME weakenings COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/weakenings_test.py)
 add_test(NAME lint COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --new)
-set_tests_properties(upgrade_frozen lint_test dependencies python_imports
+set_tests_properties(upgrade_frozen lint_test dependencies python_imports weakenings
                      PROPERTIES LABELS "tidy" TIMEOUT 300)
 set_tests_properties(lint PROPERTIES LABELS "tidy" TIMEOUT 1800 COST 1000)
 

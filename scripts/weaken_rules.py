@@ -210,7 +210,7 @@ WEAKENINGS = {
     "early-page": of_log("step_standby.cc", "if (from < page.from) return true;", ""),
     "early-trim": of_log("memory.cc", "own.is_home && !NeedsLease(*this, own) ?", "own.is_home ?"),
     "old-generation": of_log("step_election.cc", "NewestGeneration(memory, own);", "Generation{};"),
-    "second-log": of_log("step_home.cc", "region) == nullptr) return;", "region) == nullptr) {}"),
+    "second-log": of_log("step_home.cc", "if (!may_go_on) return;", ""),
     "unlisted-loss": of_log("copy.cc", " && !is_unanswered", " && false"),
     "stale-leaver": of_log(
         "member.cc", "if (!has_stepped_as_leaver_)",
