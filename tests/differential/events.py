@@ -49,6 +49,10 @@ def sets_a_key_twice(sent: Command) -> bool:
     return sent.name in ("MSET", "MSETNX") and len(set(keys)) < len(keys)
 
 
+def may_only_grow_a_string(sent: Command) -> bool:
+    return sent.name == "BITFIELD" and b"FAIL" in (word.upper() for word in sent.words[2:])
+
+
 class Events:
     def __init__(self, port: int, redis: Path) -> None:
         self.listeners = (Listener(Connection.to_port(port), Connection.to_port(port)),
@@ -77,6 +81,8 @@ def comparable(messages: list[Message], step: Step) -> list[Message]:
     if any(sent.name == "SPOP" for sent in commands):
         kept = [(channel.replace(b"srem", b"spop"), payload.replace(b"srem", b"spop"))
                 for channel, payload in kept]
+    grown = {(sent.words[1], b"setbit") for sent in commands if may_only_grow_a_string(sent)}
+    kept = [message for message in kept if key_and_event(message) not in grown]
     if any(map(sets_a_key_twice, commands)):
         kept.sort(key=lambda message: key_and_event(message)[0])
     return kept

@@ -89,6 +89,8 @@ void SetScores(Words pairs, const AddFlags& flags, SortedSet& set, Reply& reply)
         repeated == scores.end() ? set.ScoreOf(name) : repeated->second;
     if (!flags.Allows(before, score)) continue;
     if (!before || (flags.counts_changed && before != score)) ++count;
+    // The earlier score is written too, so that a pair which restores the old one is a change.
+    if (repeated != scores.end() && before != score) set.SetScore(name, repeated->second);
     scores[name] = before == score ? *before : score;
   }
   for (const auto& [name, score] : scores) set.SetScore(name, score);

@@ -428,6 +428,10 @@ TEST_F(HomeTest, KeyspaceEventsAreThoseOfRedis) {
   EXPECT_THAT(
       events_of("RPUSH l 1\r\nRENAME l m\r\nLPOP m"),
       ElementsAre("new l", "rpush l", "new m", "rename_from l", "rename_to m", "lpop m", "del m"));
+  EXPECT_THAT(events_of("ZADD z 2 m\r\nZADD z 2 m 2 m"), ElementsAre("new z", "zadd z"));
+  EXPECT_THAT(events_of("ZADD z 100 m 2 m\r\nDEL z"), ElementsAre("zadd z", "del z"));
+  EXPECT_THAT(events_of("SET b 1\r\nBITFIELD b OVERFLOW FAIL SET u1 8 2\r\nDEL b"),
+              ElementsAre("new b", "set b", "setbit b", "del b"));
   EXPECT_THAT(events_of("HMSET h f 1\r\nHDEL h g\r\nUNLINK h"),
               ElementsAre("new h", "hset h", "del h"));
   EXPECT_THAT(
