@@ -19,6 +19,15 @@ ClusterOptions OptionsWithSlowCommands(Duration run_time) {
   return options;
 }
 
+LaterReply BeginIn(Scenario& s, const std::string& space, ProcessId node, const RedisWords& words) {
+  auto reply = std::make_shared<Bytes>();
+  const RedisConnectionOptions options{
+      .is_linearizable = true, .has_usual_room = true, .spaces = {space}};
+  std::make_shared<RedisConnection>(s.cluster(), node, options)
+      ->Send({words}, [reply](std::size_t, const Bytes& bytes) { *reply = bytes; });
+  return reply;
+}
+
 // Each node has a client that counts all the time, and one of them also gets a slow APPEND.
 class SlowCommandRun {
  public:
@@ -40,12 +49,7 @@ class SlowCommandRun {
 
  private:
   LaterReply Begin(ProcessId node, const RedisWords& words) {
-    auto reply = std::make_shared<Bytes>();
-    const RedisConnectionOptions options{
-        .is_linearizable = true, .has_usual_room = true, .spaces = {space_}};
-    std::make_shared<RedisConnection>(s_.cluster(), node, options)
-        ->Send({words}, [reply](std::size_t, const Bytes& bytes) { *reply = bytes; });
-    return reply;
+    return BeginIn(s_, space_, node, words);
   }
 
   void CountUntil(const std::function<bool()>& is_met) {
@@ -85,6 +89,55 @@ TEST(SlowCommandTest, EndsInAHomeWhileOtherClientsWrite) {
 TEST(SlowCommandTest, EndsElsewhereWhileOtherClientsWrite) {
   ExpectSlowCommandsToEnd("last", {400, 700, 1000});
 }
+
+// A lone client sends a value whose vote and rows keep the sequencer silent for a second.
+class LargeCommandTest : public testing::TestWithParam<const char*> {
+ protected:
+  LargeCommandTest() {
+    for (const ProcessId node : s_.cluster().nodes()) AwaitRedis(s_, Begin(node, {"INCR", "n"}));
+    s_.cluster().trace() = Trace([this](const std::string& line) {
+      takeovers_ += line.find("takes over as sequencer") == std::string::npos ? 0 : 1;
+    });
+  }
+
+  static ClusterOptions Options() {
+    ClusterOptions options = OptionsWithSlowCommands(milliseconds(1000));
+    options.topology.limits.value_bytes = kLargestValueBytes;
+    options.memory_bytes = UINT64_MAX;
+    return options;
+  }
+
+  LaterReply Begin(ProcessId node, const RedisWords& words) {
+    return BeginIn(s_, GetParam(), node, words);
+  }
+
+  ProcessId Primary(std::size_t place) {
+    const topology::Ring& ring = s_.cluster().ring({1});
+    const PlacementId placement = ring.topology().FindNamespace(GetParam())->placement;
+    return NodeProcess({1}, ring.ListOf({placement, {0}})->nodes.at(place));
+  }
+
+  Scenario s_{Options()};
+  const RedisWords append_{"APPEND", "text", Bytes(kLargestValueBytes, 'v')};
+  int takeovers_ = 0;
+};
+
+TEST_P(LargeCommandTest, CausesNoTakeover) {
+  EXPECT_EQ(AwaitRedis(s_, Begin(Primary(2), append_)), ":16777216\r\n");
+  EXPECT_EQ(takeovers_, 0);
+}
+
+TEST_P(LargeCommandTest, RunsAtTheNextReplicaIfItsSequencerDies) {
+  const LaterReply reply = Begin(Primary(2), append_);
+  s_.RunFor(milliseconds(200));
+  s_.Crash(Primary(0));
+  const LaterReply small = Begin(Primary(2), {"INCR", "n"});
+  s_.RunFor(milliseconds(500));
+  EXPECT_EQ(*small, ":4\r\n");
+  EXPECT_EQ(AwaitRedis(s_, reply), ":16777216\r\n");
+}
+
+INSTANTIATE_TEST_SUITE_P(InAHomeAndElsewhere, LargeCommandTest, testing::Values("jobs", "last"));
 
 }  // namespace
 }  // namespace meridian::sim

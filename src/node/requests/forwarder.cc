@@ -6,6 +6,7 @@
 #include "api/home_program.h"
 #include "api/perhaps_done.h"
 #include "api/request_rules.h"
+#include "base/command_limits.h"
 #include "base/hash.h"
 #include "local/hints/stand_ins.h"
 #include "local/replica/slot_changes.h"
@@ -286,7 +287,9 @@ void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
   }
   const NodeId node{request.at.number};
   const bool may_move = !request.writes() || !request.sent;
-  if (choice_.IsSilent(now.monotonic, node)) {
+  // Signs of life wait behind a large command, its vote and its rows.
+  const std::size_t carried = request.sent ? api::CarriedBytesOf(request.command) : 0;
+  if (choice_.IsSilent(now.monotonic, node, ExtraTimeFor(carried))) {
     if (!may_move || request.bound_to) {
       if (!FollowRing(at)) return;
       const auto others = SequencersFor(now, *ring_.ListOf(request.partition), *request.route);

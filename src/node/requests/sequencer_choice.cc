@@ -40,11 +40,12 @@ bool SequencerChoice::IsQuiet(Instant now, NodeId peer) const {
   return known == peers_.end() || known->second.heard_at <= now - kQuiet;
 }
 
-bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
+bool SequencerChoice::IsSilent(Instant now, NodeId peer, Duration extra) const {
   const auto known = peers_.find(peer);
   if (known == peers_.end()) return false;
   const Peer& one = known->second;
-  return now < one.starting_until || (one.asked_at <= now - kSilent && one.excused_until <= now);
+  const bool is_overdue = one.asked_at <= now - kSilent - extra;
+  return now < one.starting_until || (is_overdue && one.excused_until <= now);
 }
 
 std::pair<bool, Fitness> SequencerChoice::RankOf(Instant now, NodeId node) const {

@@ -45,7 +45,8 @@ class SequencerChoice {
   void Asked(Instant now, NodeId peer);
 
   bool IsQuiet(Instant now, NodeId peer) const;
-  bool IsSilent(Instant now, NodeId peer) const;
+  // The peer may take `extra` longer than usual to speak.
+  bool IsSilent(Instant now, NodeId peer, Duration extra = {}) const;
   // The primaries that are up, best first. This node may be among them.
   std::vector<NodeId> Candidates(Instant now, const topology::PreferenceList& list) const;
   // Returns the first of those that pass the test, without making the list.
