@@ -71,14 +71,21 @@ void Step::Promise(const Term& term) {
 
 bool Step::Align(const Append& home) {
   const std::uint64_t length = own_.last.at.index;
+  // A new copy brings this region's own writes back only as far as the home's log has them.
+  const auto discard_behind = [&](std::uint64_t index, std::uint64_t time_ms) {
+    if (own_.sourced_at <= index) return;
+    copy_.AddDiscard({now_ms_, time_ms, std::max(own_.last.at.index, own_.sourced_at)});
+    own_.sourced_at = index;
+  };
+  if (own_.condition == Condition::kClearing || own_.condition == Condition::kCopying) {
+    discard_behind(own_.history.CommonWith(home.history, own_.sourced_at), now_ms_);
+  }
   if (own_.condition == Condition::kComplete || own_.condition == Condition::kDoubtful) {
     const std::uint64_t common = own_.history.CommonWith(home.history, length);
     if (common != 0 && !UndoBehind(common)) return false;
     const bool is_prefix = own_.last.at.index == common;
     if (is_prefix && common >= home.floor && own_.condition == Condition::kComplete) return true;
-    if (own_.sourced_at > common) {
-      copy_.AddDiscard({now_ms_, own_.last.time_ms, own_.last.at.index});
-    }
+    discard_behind(common, own_.last.time_ms);
     own_.complete_at = common;
     BeginCopy(own_.condition == Condition::kDoubtful ? "it does not trust the one that it has"
               : is_prefix                            ? "the home has trimmed entries that it lacks"
@@ -108,15 +115,15 @@ void Step::BeginCopy(const std::string& why) {
   Note("takes a new copy, because " + why);
 }
 
-// The clients' rows stay, and each page replaces those of its range.
+// The clients' rows stay, and each page replaces those of its range. The history stays until the
+// first page, because it tells whether another home has this region's writes.
 bool Step::Clear() {
   Trim(UINT64_MAX, UINT64_MAX);
   if (own_.floor < own_.last.at.index) return false;
   own_.condition = Condition::kCopying;
   own_.cursor = Bytes();
   own_.last = {};
-  own_.history = {};
-  own_.floor = own_.committed = own_.sourced_at = own_.log_bytes = 0;
+  own_.floor = own_.committed = own_.log_bytes = 0;
   return true;
 }
 

@@ -125,6 +125,20 @@ TEST(HomeLogTest, AnOldHomeListsWhatAForceHasLost) {
   ExpectSoundLog("node AB, A PUSH, cut A, A PUSH, A PUSH, wait, force B, B PUSH, A PUSH");
 }
 
+TEST(HomeLogTest, AnOldHomeListsWhatAForceHasLostAfterOrDuringItsNewCopy) {
+  const std::string before =
+      "node AB, A PUSH, move B, wait, lose append A, B PUSH, B PUSH, trim B, heal, ";
+  const std::string after = ", cut B, destroy B, wait, force B, B PUSH";
+  ExpectSoundLog(before + "wait" + after);
+  ExpectSoundLog(before + "slow append A, B READ, B READ" + after);
+}
+
+TEST(HomeLogTest, AnOldHomeListsNothingIfItsNewCopyHasItsWrites) {
+  ExpectSoundLog(
+      "node ABC, A PUSH, move B, wait, lose append A, B PUSH, B PUSH, trim B, heal, slow append A, "
+      "B READ, B READ, cut B, destroy B, wait, force C, C PUSH, heal, wait, wait, unlisted A");
+}
+
 TEST(HomeLogTest, RandomSchedulesKeepThePromises) {
   std::size_t pushes = 0;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
@@ -136,9 +150,10 @@ TEST(HomeLogTest, RandomSchedulesKeepThePromises) {
 }
 
 // 6604605: a new sequencer gave the last copy up, because of a state that it had seen long before.
+// 1397: an old home that was copied anew forgot that it had run writes, which a force then lost.
 // The others: the checker took a force for harmless although the old home had gained a third voter.
 TEST(HomeLogTest, SeedsThatFailedKeepThePromisesNow) {
-  for (const std::uint64_t seed : {6500791U, 6500806U, 6502773U, 6604605U})
+  for (const std::uint64_t seed : {1397U, 6500791U, 6500806U, 6502773U, 6604605U})
     EXPECT_THAT(RunLogSchedule(seed).violations, testing::IsEmpty()) << seed;
 }
 

@@ -138,6 +138,8 @@ class LogPlay {
     if (verb == "move" && world_.Home())
       world_.Order(*world_.Home(), {.kind = OrderKind::kMove, .region = region});
     if (verb == "leads" && world_.Home() != region) world_.checker().Complain("the home has moved");
+    if (verb == "unlisted" && StateOn(world_.disk(region)).next_discard != 0)
+      world_.checker().Complain("a write is listed as lost");
     for (int i = 0; verb == "busy" && i < 32; ++i) {
       world_.SayBusy(region);
       world_.RunFor(milliseconds(250));

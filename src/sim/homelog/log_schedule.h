@@ -11,6 +11,7 @@
 //     enlarge, clog B                   all requests count as large; only beats reach that region
 //     busy A                            it says for eight seconds that it is busy
 //     leads A                           it must be the home
+//     unlisted A                        it must have no discarded write to list
 //     forge                             a planted bug: standbys echo what they have not heard
 //     switch A, crash A                 its other node takes over, with or without a restart
 //     destroy A, save A, restore A      its disks are wiped, copied, or put back
