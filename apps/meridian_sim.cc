@@ -241,11 +241,16 @@ std::optional<std::pair<std::uint64_t, std::uint64_t>> ParseRange(const std::str
 }
 
 int RunRange(const Arguments& arguments, std::uint64_t first, std::uint64_t last) {
-  std::uint64_t broken = 0;
-  for (std::uint64_t seed = first; seed <= last; ++seed) broken += !RunOne(arguments, seed);
+  std::vector<std::uint64_t> broken;
+  for (std::uint64_t seed = first; seed <= last; ++seed) {
+    if (!RunOne(arguments, seed)) broken.push_back(seed);
+  }
+  // Their verdicts may be thousands of lines back.
+  for (const std::uint64_t seed : broken)
+    std::printf("broken: %s\n", CommandOf(arguments, seed).c_str());
   const auto count = static_cast<unsigned long long>(last - first + 1);
-  std::printf("%llu seeds, %llu broken\n", count, static_cast<unsigned long long>(broken));
-  return broken == 0 ? 0 : 1;
+  std::printf("%llu seeds, %zu broken\n", count, broken.size());
+  return broken.empty() ? 0 : 1;
 }
 
 // Until the time is over or something broke; by default seeds that no other night has had.
