@@ -3,7 +3,8 @@
     scripts/weaken-rules [NAME...]      all rules, or the named ones
 
 It compiles an altered copy of one folder at a time, and links it into the simulator's tests in
-place of the original. It builds in build/release, touches no source, and takes some minutes.
+place of the original. It builds in build/release and touches no source. A rule takes about half a
+minute.
 """
 
 import json

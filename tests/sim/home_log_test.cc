@@ -139,6 +139,13 @@ TEST(HomeLogTest, AnOldHomeListsNothingIfItsNewCopyHasItsWrites) {
       "B READ, B READ, cut B, destroy B, wait, force C, C PUSH, heal, wait, wait, unlisted A");
 }
 
+// One node of C last saw it being copied. It takes over when C leaves, and alone has a write.
+TEST(HomeLogTest, ANewSequencerDoesNotGiveTheCopyUpOnAStateThatItSawLongBefore) {
+  ExpectSoundLog(
+      "node ABC, lose append C, A PUSH, A PUSH, trim A, heal, lose report A, A READ, switch C, "
+      "heal, wait, move C, wait, lose append AB, C PUSH, drop C, wait, switch C, leads C");
+}
+
 TEST(HomeLogTest, RandomSchedulesKeepThePromises) {
   std::size_t pushes = 0;
   for (std::uint64_t seed = 1; seed <= 150; ++seed) {
@@ -149,11 +156,10 @@ TEST(HomeLogTest, RandomSchedulesKeepThePromises) {
   EXPECT_GT(pushes, 600U);
 }
 
-// 6604605: a new sequencer gave the last copy up, because of a state that it had seen long before.
 // 1397: an old home that was copied anew forgot that it had run writes, which a force then lost.
 // The others: the checker took a force for harmless although the old home had gained a third voter.
 TEST(HomeLogTest, SeedsThatFailedKeepThePromisesNow) {
-  for (const std::uint64_t seed : {1397U, 6500791U, 6500806U, 6502773U, 6604605U})
+  for (const std::uint64_t seed : {1397U, 6500791U, 6500806U, 6502773U})
     EXPECT_THAT(RunLogSchedule(seed).violations, testing::IsEmpty()) << seed;
 }
 
