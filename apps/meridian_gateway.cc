@@ -7,6 +7,7 @@
 #include "base/host_port.h"
 #include "base/printable.h"
 #include "io/loop/clocks.h"
+#include "io/process/heap_trimmer.h"
 #include "io/process/this_process.h"
 #include "io/wan/wan_link.h"
 #include "usage_error.h"
@@ -198,6 +199,7 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   if (!process.OpenHttp(topology, gateway.http, std::move(extras))) return kCannotStart;
   machine.Start(io::Now());
   EnforceRevocations(machine.admin_log(), security, process.driver());
+  const io::HeapTrimmer trimmer(process.loop());
   return process.Run();
 }
 
