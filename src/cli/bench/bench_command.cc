@@ -148,6 +148,7 @@ int Fill(const topology::Topology& topology, const BenchOptions& bench) {
   if (fill->interrupted) return kExitInterrupted;
   if (fill->missing == 0) return kExitOk;
   Complain(FormatCount(fill->missing) + " rows could not be written; see `meridian status`");
+  if (!fill->refusal.empty()) Complain("the last error was " + fill->refusal);
   return kExitUnavailable;
 }
 

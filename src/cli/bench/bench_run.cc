@@ -17,6 +17,8 @@ constexpr Duration kPace = std::chrono::milliseconds(1);
 constexpr std::size_t kBurst = 1024;
 // Of an open loop; beyond it the system is hopelessly behind and the client refuses.
 constexpr std::size_t kOpenLoopInFlightMax = 16384;
+// A fill outruns compactions, and a store can then hold writes back for many seconds.
+constexpr auto kFillPatience = std::chrono::seconds(60);
 
 class BenchRun {
  public:
@@ -165,24 +167,41 @@ class BenchRun {
   bool over_ = false;
 };
 
+// Sends a write of the fill until it is stored, or refused for more than the load on the nodes.
+// The outcome keeps the latest refusal.
+void Store(client::Client& client, const Pump& pump, client::CallCommand write,
+           FillOutcome& outcome, std::function<void()> done) {
+  client::CallCommand attempt = write;
+  client.Do(std::move(attempt), client::Options().timeout,
+            [&client, &pump, &outcome, write = std::move(write), done = std::move(done)](
+                const ClientAnswer& answer, client::CallFigures) {
+              if (answer.status == Status::kOk) {
+                --outcome.missing;
+              } else if (!pump.has_given_up()) {
+                outcome.refusal = std::string(api::CodeOf(answer.status)) + ": " + answer.message;
+                if (answer.status == Status::kOverloaded || answer.status == Status::kTimeout) {
+                  return Store(client, pump, write, outcome, done);
+                }
+              }
+              done();
+            });
+}
+
 }  // namespace
 
 Result<FillOutcome> FillKeys(const topology::Topology& topology, const BenchOptions& options) {
   Random random(options.seed + 1);
   const BenchCalls calls(options);
-  const std::uint64_t size = calls.FillSize();
-  std::uint64_t stored = 0;
-  Pump pump(topology, {options.region, 256}, "fill");
-  const auto figures = pump.Run(size, [&](client::Client& client, std::size_t nth,
-                                          std::function<void()> done) {
-    client.Do(calls.Fill(nth, random), client::Options().timeout,
-              [&stored, done = std::move(done)](const ClientAnswer& answer, client::CallFigures) {
-                if (answer.status == Status::kOk) ++stored;
-                done();
-              });
-  });
+  FillOutcome outcome;
+  outcome.missing = calls.FillSize();
+  Pump pump(topology, {options.region, 256, kFillPatience}, "fill");
+  const auto figures = pump.Run(
+      calls.FillSize(), [&](client::Client& client, std::size_t nth, std::function<void()> done) {
+        Store(client, pump, calls.Fill(nth, random), outcome, std::move(done));
+      });
   if (!figures) return figures.failure();
-  return FillOutcome{size - stored, figures->interrupted};
+  outcome.interrupted = figures->interrupted;
+  return outcome;
 }
 
 Result<BenchOutcome> RunBench(const topology::Topology& topology, const BenchOptions& options,

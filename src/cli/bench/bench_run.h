@@ -79,8 +79,10 @@ struct BenchOutcome : BenchPhase {
 struct FillOutcome {
   std::uint64_t missing = 0;  // keys that were not written, or not surely
   bool interrupted = false;
+  std::string refusal;  // This is the latest reason for which a write has failed.
 };
-// Writes once what the calls are about, so that it is there.
+// Writes once what the calls are about, so that it is there. It waits for overloaded nodes, until
+// a minute has passed in which no write has ended.
 Result<FillOutcome> FillKeys(const topology::Topology& topology, const BenchOptions& options);
 
 // `measured(true)` is called when the warm-up is over, `measured(false)` at the end.
