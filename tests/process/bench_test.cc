@@ -46,5 +46,17 @@ TEST_F(BenchTest, AFillOutlastsAStallThatIsLongerThanTheTimeoutOfACall) {
   EXPECT_EQ(ended.code, 0) << ended.output;
 }
 
+TEST_F(BenchTest, AFillOfASystemThatIsDownSaysWhyItHasFailed) {
+  for (const char* node : {"us-east-1", "us-east-2", "us-east-3"}) {
+    ASSERT_EQ(cluster_.Meridian({"dev", "kill", node}).code, 0);
+  }
+  const auto ended = cluster_.Bench({"-o", "get", "--keys", "100000"});
+  EXPECT_EQ(ended.code, 4) << ended.output;
+  EXPECT_NE(ended.output.find("100,000 rows could not be written"), std::string::npos)
+      << ended.output;
+  EXPECT_NE(ended.output.find("the last error was unavailable: "), std::string::npos)
+      << ended.output;
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

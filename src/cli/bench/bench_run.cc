@@ -167,22 +167,22 @@ class BenchRun {
   bool over_ = false;
 };
 
-// Sends a write of the fill until it is stored, or refused for more than the load on the nodes.
-// The outcome keeps the latest refusal.
-void Store(client::Client& client, const Pump& pump, client::CallCommand write,
-           FillOutcome& outcome, std::function<void()> done) {
+// Sends a write of the fill until it is stored, or ends the fill. A node that is behind can also
+// answer `unavailable`, so that is final only while the system has taken no write at all.
+void Store(client::Client& client, Pump& pump, client::CallCommand write, FillOutcome& outcome,
+           std::function<void()> done) {
   client::CallCommand attempt = write;
   client.Do(std::move(attempt), client::Options().timeout,
             [&client, &pump, &outcome, write = std::move(write), done = std::move(done)](
                 const ClientAnswer& answer, client::CallFigures) {
-              if (answer.status == Status::kOk) {
-                --outcome.missing;
-              } else if (!pump.has_given_up()) {
-                outcome.refusal = std::string(api::CodeOf(answer.status)) + ": " + answer.message;
-                if (answer.status == Status::kOverloaded || answer.status == Status::kTimeout) {
-                  return Store(client, pump, write, outcome, done);
-                }
+              if (answer.status == Status::kOk) ++outcome.stored;
+              if (answer.status == Status::kOk || pump.has_given_up()) return done();
+              outcome.refusal = std::string(api::CodeOf(answer.status)) + ": " + answer.message;
+              const bool is_down = answer.status == Status::kUnavailable && outcome.stored == 0;
+              if (client::IsWorthRetrying(answer.status) && !is_down) {
+                return Store(client, pump, write, outcome, done);
               }
+              pump.GiveUp();
               done();
             });
 }
@@ -193,13 +193,13 @@ Result<FillOutcome> FillKeys(const topology::Topology& topology, const BenchOpti
   Random random(options.seed + 1);
   const BenchCalls calls(options);
   FillOutcome outcome;
-  outcome.missing = calls.FillSize();
   Pump pump(topology, {options.region, 256, kFillPatience}, "fill");
   const auto figures = pump.Run(
       calls.FillSize(), [&](client::Client& client, std::size_t nth, std::function<void()> done) {
         Store(client, pump, calls.Fill(nth, random), outcome, std::move(done));
       });
   if (!figures) return figures.failure();
+  outcome.missing = calls.FillSize() - outcome.stored;
   outcome.interrupted = figures->interrupted;
   return outcome;
 }

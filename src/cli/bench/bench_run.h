@@ -77,6 +77,7 @@ struct BenchOutcome : BenchPhase {
 };
 
 struct FillOutcome {
+  std::uint64_t stored = 0;
   std::uint64_t missing = 0;  // keys that were not written, or not surely
   bool interrupted = false;
   std::string refusal;  // This is the latest reason for which a write has failed.
