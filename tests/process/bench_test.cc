@@ -39,10 +39,10 @@ TEST_F(BenchTest, CallersThatNeverGetBeyondTheWarmUpAreNoSuccess) {
 }
 
 TEST_F(BenchTest, AFillOutlastsAStallThatIsLongerThanTheTimeoutOfACall) {
-  const auto ended = cluster_.Shell(
-      "meridian-bench --topology " + cluster_.topology_file() +
-      " -o get --keys 10 --warm-up 0 --seconds 0.5 & sleep 7;"
-      " for node in 1 2 3; do meridian dev resume us-east-$node; done; wait $!");
+  const auto ended =
+      cluster_.Shell("meridian-bench --topology " + cluster_.topology_file() +
+                     " -o get --keys 10 --warm-up 0 --seconds 0.5 & sleep 7;"
+                     " for node in 1 2 3; do meridian dev resume us-east-$node; done; wait $!");
   EXPECT_EQ(ended.code, 0) << ended.output;
 }
 
