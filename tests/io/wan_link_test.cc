@@ -32,11 +32,13 @@ struct Gateway {
   WanLink link;
 };
 
-// A port of loopback that is free, for a listener that is to come back on it.
-std::uint16_t FreePort(asio::io_context& io) {
-  tcp::acceptor acceptor(io);
-  EXPECT_TRUE(Listen(acceptor, {}));
-  return acceptor.local_endpoint().port();
+// Binds a port of loopback and does not listen. A listener may come and go on it, while the kernel
+// gives it to no socket that asks for any port.
+tcp::acceptor HoldPort(asio::io_context& io) {
+  tcp::acceptor holder(io, tcp::v4());
+  holder.set_option(tcp::acceptor::reuse_address(true));
+  holder.bind({asio::ip::address_v4::loopback(), 0});
+  return holder;
 }
 
 class WanLinkTest : public testing::Test {
@@ -87,8 +89,10 @@ class WanLinkTest : public testing::Test {
   }
 
   asio::io_context io_;
-  std::uint16_t us_port_ = FreePort(io_);
-  std::uint16_t eu_port_ = FreePort(io_);
+  tcp::acceptor us_holder_ = HoldPort(io_);
+  tcp::acceptor eu_holder_ = HoldPort(io_);
+  std::uint16_t us_port_ = us_holder_.local_endpoint().port();
+  std::uint16_t eu_port_ = eu_holder_.local_endpoint().port();
 };
 
 TEST_F(WanLinkTest, MessagesArriveBothWaysInOrderAndFiguresAddUp) {
