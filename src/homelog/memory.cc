@@ -212,13 +212,25 @@ std::optional<Voters> Memory::NextVoters(Instant now, const State& own) const {
   return next.may_serve_alone && !voters.may_serve_alone ? std::optional(next) : std::nullopt;
 }
 
+bool Memory::WouldHandOn(Instant now, RegionId standby) const {
+  const auto may_inherit = [&](RegionId region, const Notes& notes) {
+    return notes.fitness <= Fitness::kSlow && settings.Stays(region) &&
+           !settings.drained.contains(region);
+  };
+  if (peers.at(standby).notes.fitness <= Fitness::kSlow) return false;
+  return may_inherit(settings.self, settings.notes) ||
+         std::ranges::any_of(state.last.voters.ids, [&](CopyId voter) {
+           return HearsCopy(now, voter) && may_inherit(voter.region, peers.at(voter.region).notes);
+         });
+}
+
 RegionId Memory::Heir(Instant now, const State& own) const {
   if (!HasSettledVoters(*this, own)) return {};
   for (const auto& [region, peer] : peers) {
     const bool is_fitter = settings.is_unfit && now - peer.unfit_at >= kFitToInheritAfter &&
                            !settings.drained.contains(region);
-    const bool is_wanted =
-        now < moves_until ? region == moves_to : is_fitter || !settings.Stays(settings.self);
+    const bool is_wanted = now < moves_until ? region == moves_to && !WouldHandOn(now, region)
+                                             : is_fitter || !settings.Stays(settings.self);
     const bool is_ready = now - peer.heard_at < kBeat && own.last.voters.Has(peer.standing.copy) &&
                           peer.progress.KeepsUp(state);
     if (is_wanted && is_ready && settings.Stays(region)) return region;

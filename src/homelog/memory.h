@@ -147,6 +147,8 @@ struct Memory {
   RegionId StandbyOutOfSpace(Instant now) const;
   // Returns the voters for the next entry, if they are to change with it.
   std::optional<Voters> NextVoters(Instant now, const State& own) const;
+  // Whether that standby would hand the home on at once, because another has better disks.
+  bool WouldHandOn(Instant now, RegionId standby) const;
   // Returns the region that it is to hand over to with the next entry, if there is one.
   RegionId Heir(Instant now, const State& own) const;
   // Entries up to the returned index may be erased.

@@ -154,7 +154,9 @@ std::string Step::ObjectionToMove(RegionId region) const {
   if (!settings_.Stays(region)) return name + " is giving its copy up";
   const Peer* const peer = memory_.Heard(now_, region);
   if (peer == nullptr) return settings_.NameOf(settings_.self) + " does not hear " + name;
-  return own_.last.voters.Has(peer->standing.copy) ? "" : name + " has no complete copy of it yet";
+  if (!own_.last.voters.Has(peer->standing.copy)) return name + " has no complete copy of it yet";
+  if (!memory_.WouldHandOn(now_, region)) return {};
+  return "the disks of " + name + " are low on space, hung or not filled yet";
 }
 
 }  // namespace meridian::homelog

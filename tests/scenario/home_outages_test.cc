@@ -82,15 +82,47 @@ TEST(UncleanOutagesTest, DistantReadersThatFillTheLinksCauseNoElection) {
   EXPECT_LT(h.longest_wait, milliseconds(1500));
 }
 
+void SetRoomOfRegion(StandbySchedule& h, std::uint16_t region, DiskRoom room) {
+  for (std::size_t place = 0; place < 3; ++place) h.s.SetRoom(h.Replica(region, place), room);
+}
+
 TEST(UncleanOutagesTest, AHomeLeavesLowDisksAndEveryRegionLogsThat) {
   StandbySchedule h(Survives::kNode, 2);
   ASSERT_EQ(h.Say(h.In(3), {"INCR", "n"}), "1");
-  for (std::size_t place = 0; place < 3; ++place) h.s.SetRoom(h.Replica(1, place), DiskRoom::kLow);
+  SetRoomOfRegion(h, 1, DiskRoom::kLow);
   h.s.RunFor(seconds(6));
   EXPECT_EQ(h.Say(h.In(1), {"INCR", "n"}), "2");
   const api::EventPage page = h.s.cluster().admin_log(h.In(3)).Events({});
   ASSERT_EQ(page.events.size(), 1U);
   EXPECT_EQ(page.events[0].second.detail, "queues from r1 to r2, by a handover");
+}
+
+TEST(UncleanOutagesTest, AHomeIsNotMovedToDisksThatItWouldLeaveAgain) {
+  StandbySchedule h;
+  const homelog::Term term = h.StateOf(1).promised;
+  SetRoomOfRegion(h, 2, DiskRoom::kLow);
+  h.s.RunFor(seconds(6));
+  const api::ClientAnswer refused = h.Order(1, api::HomeOrder::kMove, "r2");
+  EXPECT_EQ(refused.status, api::Status::kConflict);
+  EXPECT_THAT(refused.message, testing::HasSubstr("the disks of r2"));
+  EXPECT_EQ(*Decode<std::vector<RegionId>>(h.Order(1, api::HomeOrder::kReport).values.at(3)),
+            std::vector<RegionId>{{2}});
+  h.s.RunFor(seconds(15));
+  EXPECT_EQ(h.StateOf(1).promised, term);
+
+  SetRoomOfRegion(h, 2, DiskRoom::kPlenty);
+  h.s.RunFor(seconds(3));
+  EXPECT_EQ(h.Order(1, api::HomeOrder::kMove, "r2").status, api::Status::kOk);
+  h.AwaitThat([&] { return h.Home() == 2; });
+}
+
+TEST(UncleanOutagesTest, AHomeMovesToLowDisksIfNoOthersAreBetter) {
+  StandbySchedule h;
+  for (const ProcessId node : h.s.cluster().nodes()) h.s.SetRoom(node, DiskRoom::kLow);
+  h.s.RunFor(seconds(6));
+  EXPECT_EQ(h.Order(1, api::HomeOrder::kMove, "r2").status, api::Status::kOk);
+  h.s.RunFor(seconds(15));
+  EXPECT_EQ(h.Home(), 2);
 }
 
 TEST(UncleanOutagesTest, ANodeThatWasUnfilledForLongDoesNotSendTheHomeAway) {

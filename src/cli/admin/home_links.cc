@@ -179,9 +179,10 @@ HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
   if (!survey.Serves()) return survey;
   // Release 0.4 sends only the report.
   const std::vector<Bytes>& values = answers.at(survey.Where()).values;
-  if (values.size() < 3) return survey;
+  if (values.size() < 4) return survey;
   survey.hindrance = values[1];
   if (const auto full = Decode<std::vector<RegionId>>(values[2])) survey.out_of_space = *full;
+  if (const auto unfit = Decode<std::vector<RegionId>>(values[3])) survey.unfit = *unfit;
   return survey;
 }
 

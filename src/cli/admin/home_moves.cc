@@ -246,6 +246,7 @@ std::optional<int> FollowMove(HomeLinks& links, const HomeMove& move, bool may_e
   const Instant doubts_until = io::Now().monotonic + (may_elect ? kLeaseLasts : Duration{});
   Instant served_at = io::Now().monotonic;
   const Instant must_serve_by = std::min(deadline, io::Now().monotonic + kFailoverTakes);
+  std::string objection;
   for (bool is_ordered = false;; io::SleepFor(kBetweenHomeSurveys)) {
     const HomeSurvey survey = links.Survey(move.home);
     const std::string target = survey.NameOf(move.to);
@@ -262,6 +263,7 @@ std::optional<int> FollowMove(HomeLinks& links, const HomeMove& move, bool may_e
             "home " + move.home.name + " stays in " + survey.NameOf(survey.Where()), answer);
       }
       is_ordered = is_ordered || answer.status == api::Status::kOk || answer.maybe;
+      objection = IsLastingRefusal(answer) ? " (" + answer.message + ')' : "";
     } else if (survey.is_forbidden) {
       return Complain(survey.Outage()), kExitUsage;
     } else if (may_elect && io::Now().monotonic >= served_at + kHandoverTakes) {
@@ -272,7 +274,7 @@ std::optional<int> FollowMove(HomeLinks& links, const HomeMove& move, bool may_e
       return kExitUnavailable;
     }
     if (io::Now().monotonic < deadline) continue;
-    Complain("home " + move.home.name + " has not moved to " + target + " in time" +
+    Complain("home " + move.home.name + " has not moved to " + target + " in time" + objection +
              (is_ordered ? ", and still may: see `meridian home status`" : ""));
     return is_ordered ? kExitMaybe : kExitUnavailable;
   }

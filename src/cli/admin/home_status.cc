@@ -64,6 +64,10 @@ std::string RemarksOnHome(const HomeSurvey& survey) {
     text += survey.NameOf(region) + " does not report: " + why + '\n';
   }
   if (!survey.Serves() && !survey.is_forbidden) text += survey.Advice() + '\n';
+  for (const RegionId region : survey.unfit) {
+    text += "it cannot be moved to " + survey.NameOf(region) +
+            ", because of the disks there: see `meridian status`\n";
+  }
   for (const auto& [region, report] : survey.reports) {
     if (report.why_not_serving.empty() && &report != survey.Home()) {
       text += Wrong(survey.NameOf(region) + " still acts as the home") +

@@ -190,15 +190,16 @@ bool HomeSurvey::IsSettled() const {
 
 RegionId HomeSurvey::Successor() const {
   RegionId best{};
-  std::pair<bool, std::uint64_t> best_rank;
+  std::tuple<bool, bool, std::uint64_t> best_rank;
   for (const api::HomePeerReport& peer : Home()->peers) {
     const topology::Region* const region = topology->FindRegion(peer.region);
     if (!peer.is_heard || !peer.is_voter || region == nullptr ||
         !topology::Topology::Serves(*region) || !placement->IsServedIn(peer.region)) {
       continue;
     }
-    const std::pair<bool, std::uint64_t> rank(region->state != topology::RegionState::kServing,
-                                              peer.behind_ms.value_or(UINT64_MAX));
+    const std::tuple rank(std::ranges::count(unfit, peer.region) != 0,
+                          region->state != topology::RegionState::kServing,
+                          peer.behind_ms.value_or(UINT64_MAX));
     if (best != RegionId{} && rank >= best_rank) continue;
     best = peer.region;
     best_rank = rank;

@@ -30,6 +30,7 @@ struct HomeSurvey {
   // This sentence says why the home fails commands although it serves. It is empty otherwise.
   std::string hindrance{};
   std::vector<RegionId> out_of_space{};  // These standbys would take no new values.
+  std::vector<RegionId> unfit{};         // The home does not move to these, because of their disks.
 
   std::string NameOf(RegionId region) const;
   bool SurvivesRegion() const { return placement->survives == topology::Survives::kRegion; }

@@ -45,6 +45,15 @@ std::vector<RegionId> StandbysOutOfSpace(const homelog::Memory& memory) {
   return regions;
 }
 
+std::vector<RegionId> UnfitStandbys(Instant now, const homelog::Memory& memory) {
+  std::vector<RegionId> regions;
+  for (const auto& [region, peer] : memory.peers) {
+    if (memory.Heard(now, region) != nullptr && memory.WouldHandOn(now, region))
+      regions.push_back(region);
+  }
+  return regions;
+}
+
 api::ClientAnswer OrderUnconfirmed() {
   return Refused(api::Status::kUnavailable,
                  "the home's replicas in this region have not confirmed the request");
@@ -367,6 +376,7 @@ bool HomeLogs::EndStep(Moment now, const local::BatchOutcome& outcome) {
     if (done.order.kind == homelog::Order::Kind::kReport && result.state.is_home) {
       answer.values.push_back(host_.hindrance(now.monotonic, home.partition));
       answer.values.push_back(Encode(StandbysOutOfSpace(home.member->memory())));
+      answer.values.push_back(Encode(UnfitStandbys(now.monotonic, home.member->memory())));
     }
     host_.turn.Reply(home.orders.extract(done.order.id).mapped(), api::EncodeAnswer(answer));
   }

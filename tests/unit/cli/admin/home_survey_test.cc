@@ -67,5 +67,17 @@ TEST(HomeSurveyTest, AStandbyWithoutDiskSpaceMakesTheOthersIndispensable) {
   EXPECT_THAT(survey.CostOfLosing({1}), testing::HasSubstr("until r2 has disk space"));
 }
 
+TEST(HomeSurveyTest, ADrainPrefersAStandbyWithSoundDisks) {
+  topology::Topology topology = sim::MakeTopology({});
+  sim::AddHome(topology, {1});
+  sim::AddStandbys(topology, 3, topology::Survives::kRegion);
+  HomeSurvey survey{&topology, &topology.placements.back()};
+  survey.reports[{1}] = {
+      .region = {1}, .is_home = true, .peers = {{{2}, true, {}, true}, {{3}, true, {}, true}}};
+  EXPECT_EQ(survey.Successor(), RegionId{2});
+  survey.unfit = {{2}};
+  EXPECT_EQ(survey.Successor(), RegionId{3});
+}
+
 }  // namespace
 }  // namespace meridian::cli
