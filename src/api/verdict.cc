@@ -207,6 +207,18 @@ void Inquiry::JudgeClocks(Verdict& verdict) const {
          "Values with a TTL expire at the wrong time in " + NameOf(region_) + ".");
 }
 
+// Requires that nothing else speaks against the region, so only its disks can keep it from inviting
+// clients. As in its health check, they count only while another region invites them.
+void Inquiry::JudgeDisks(const Evidence& own, Verdict& verdict) const {
+  const bool is_drained = topology_.FindRegion(region_)->state == topology::RegionState::kDrained;
+  if (own.invites_clients || is_drained || own.epoch != topology_.epoch) return;
+  const auto invites = [&](RegionId peer) { return survey_.Of(peer)->invites_clients; };
+  if (std::ranges::none_of(PeersOf(topology_, region_), invites)) return;
+  Object(verdict, Safety::kUnsafe, Outlook::kMayImprove,
+         "The disks of " + NameOf(region_) +
+             " are low on space, hung or not filled yet; see `meridian status`.");
+}
+
 void Inquiry::JudgeForClients(Verdict& verdict) const {
   const std::string& name = NameOf(region_);
   const Evidence* const own = Require(region_, verdict);
@@ -234,6 +246,8 @@ void Inquiry::JudgeForClients(Verdict& verdict) const {
   JudgeClocks(verdict);
   if (verdict.safety != Safety::kSafe) return;
   for (const RegionId peer : peers) JudgeComparison(peer, verdict);
+  // A backup stops before the comparison, so it may still be taken from low disks.
+  if (verdict.safety == Safety::kSafe) JudgeDisks(*own, verdict);
 }
 
 void Inquiry::JudgeForStop(Verdict& verdict) const {

@@ -94,6 +94,7 @@ class Inquiry {
   void JudgeHolding(RegionId from, RegionId to, Verdict& verdict) const;
   void JudgeComparison(RegionId with, Verdict& verdict) const;
   void JudgeClocks(Verdict& verdict) const;
+  void JudgeDisks(const Evidence& own, Verdict& verdict) const;
   void JudgeForClients(Verdict& verdict) const;
   void JudgeForStop(Verdict& verdict) const;
   void JudgeForDrain(Verdict& verdict) const;

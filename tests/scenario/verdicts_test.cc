@@ -342,6 +342,24 @@ TEST_F(VerdictsTest, ARegionHasLeftUnderLoadAndOnlyWhileTheOthersConfirmIt) {
   EXPECT_FALSE(life.IsDone());
 }
 
+TEST_F(VerdictsTest, ARegionOnLowDisksIsUnsafeForAsLongAsItsHealthCheckFails) {
+  const auto set_room = [&](std::uint16_t region, DiskRoom room) {
+    for (const std::uint32_t node : {1U, 2U, 3U}) s_.SetRoom(Scenario::Node(region, node), room);
+    s_.RunFor(seconds(6));
+  };
+  set_room(1, DiskRoom::kLow);
+  EXPECT_EQ(Ready(1).status, Status::kUnavailable);
+  const api::Verdict verdict = Inquire(Question::kFitForClients, 1).Judge();
+  EXPECT_EQ(verdict.safety, Safety::kUnsafe);
+  EXPECT_THAT(verdict.reasons, Contains(HasSubstr("The disks of r1")));
+  EXPECT_EQ(SafetyOf(Question::kFitForClients, 2), Safety::kSafe);
+
+  set_room(2, DiskRoom::kLow);
+  set_room(3, DiskRoom::kLow);
+  EXPECT_EQ(Ready(1).status, Status::kOk);
+  EXPECT_EQ(SafetyOf(Question::kFitForClients, 1), Safety::kSafe);
+}
+
 TEST_F(VerdictsTest, ANodeThatIsCutOffOrFullSendsItsClientsToItsPeers) {
   const auto ready = [&](std::uint32_t node) {
     return s_.Ask(Scenario::Node(1, node), api::GetNodeReadiness{}).status == Status::kOk;

@@ -41,10 +41,8 @@ void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
 void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
   const topology::Topology& topology = inquiry.topology();
   report.json["complete_until"] = report.json["missing_at_least"] = json::object();
-  bool is_heard = false;
   for (const RegionId peer : api::PeersOf(topology, inquiry.region())) {
     const std::string& survivor = topology.FindRegion(peer)->name;
-    is_heard = is_heard || inquiry.survey().Hears(peer, inquiry.region());
     const api::Remains remains = inquiry.survey().RemainsIn(peer, inquiry.region());
     if (remains.until_ms == 0) {
       const bool answers = inquiry.survey().Of(peer) != nullptr;
@@ -58,12 +56,12 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
                    topology.FindRegion(inquiry.region())->name + " had acknowledged" +
                    ScopeOf(inquiry) + " until " + UtcText(remains.until_ms) + " by its clock";
     if (remains.mutations != 0) {
-      report.text += ", and is not known to hold at least " + FormatCount(remains.mutations) +
-                     " mutations after that";
+      report.text +=
+          ". It may lack at least " + FormatCount(remains.mutations) + " mutations after that";
     }
     report.text += ".\n";
   }
-  if (is_heard || report.json["complete_until"].empty()) return;
+  if (report.json["complete_until"].empty()) return;
   report.text +=
       "Nobody has counted what it acknowledged after it was last heard, so any number of later "
       "writes may be missing.\n";
@@ -92,10 +90,14 @@ void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionRep
     return;
   }
   report.text += "Home " + name + " is in " + survey.NameOf(where) + ". ";
-  report.text += survey.placement->replicas.contains(region)
-                     ? "Losing " + survey.NameOf(region) + " would cost it " +
-                           survey.CostOfLosing(region) + ".\n"
-                     : "Commands are forwarded there, which this check does not cover.\n";
+  if (!survey.placement->replicas.contains(region)) {
+    report.text += "Commands are forwarded there, which this check does not cover.\n";
+  } else if (region != where && !Hears(*survey.Home(), region)) {
+    report.text += "It serves without " + survey.NameOf(region) + ".\n";
+  } else {
+    report.text +=
+        "Losing " + survey.NameOf(region) + " would cost it " + survey.CostOfLosing(region) + ".\n";
+  }
 }
 
 // Homes do not change the verdict, which is about what the region holds.

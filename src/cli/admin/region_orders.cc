@@ -30,6 +30,7 @@ namespace {
 using topology::RegionState;
 
 constexpr Duration kBetweenPolls = std::chrono::milliseconds(500);
+constexpr Duration kHomesSettleIn = std::chrono::seconds(15);
 constexpr std::chrono::milliseconds kOrderTimeout{2000};
 
 struct RegionOrderOptions {
@@ -63,9 +64,22 @@ api::Inquiry Inquire(api::Question question, const topology::Topology& topology,
 
 RegionReport CheckForClients(const topology::Topology& topology,
                              const RegionOrderOptions& options) {
+  const Instant deadline = io::Now().monotonic + std::chrono::seconds(options.wait_s);
   const api::Inquiry inquiry =
       Inquire(api::Question::kFitForClients, topology, options.region, options.wait_s);
-  return ReportOn(inquiry, SurveyHomesFor(topology, inquiry.region()));
+  // A region can be back before the failover that its loss has caused is over.
+  const Instant awaits_homes_until = std::min(deadline, io::Now().monotonic + kHomesSettleIn);
+  const bool is_safe = inquiry.Judge().safety == api::Safety::kSafe;
+  const auto is_out = [](const auto& one) {
+    const HomeSurvey& home = one.second;
+    return HasStandbys(*home.placement) && !home.Serves() && !home.is_forbidden;
+  };
+  for (;; io::SleepFor(kBetweenPolls)) {
+    const HomeSurveys homes = SurveyHomesFor(topology, inquiry.region());
+    if (!is_safe || std::ranges::none_of(homes, is_out) ||
+        io::Now().monotonic >= awaits_homes_until)
+      return ReportOn(inquiry, homes);
+  }
 }
 
 int Check(const CommonOptions& common, const RegionOrderOptions& options) {

@@ -36,6 +36,8 @@ TEST(RegionCheckTest, OfADeadRegionEachSurvivorSaysHowFarItIs) {
   EXPECT_THAT(report.text, HasSubstr("until 2027-01-15 08:00:00.123 UTC"));
   EXPECT_THAT(report.text, HasSubstr("3 mutations after that"));
   EXPECT_THAT(report.text, HasSubstr("ap-south has no watermark"));
+  // A region still counts as heard for some seconds after its death.
+  EXPECT_THAT(report.text, HasSubstr("any number of later writes may be missing"));
 }
 
 TEST(RegionCheckTest, WhatARegionWroteAfterItWasLastHeardIsNotCounted) {
@@ -93,6 +95,15 @@ TEST(RegionCheckTest, ASafeVerdictTellsOfAHomeThatDoesNotServe) {
   EXPECT_THAT(report.text, HasSubstr("written outside homes in the last 0.4 s"));
   EXPECT_THAT(report.text, HasSubstr("safe, but not every home serves."));
   EXPECT_EQ(report.json["homes_not_serving"], nlohmann::json::array({"queues"}));
+}
+
+TEST(RegionCheckTest, LowDisksDoNotCountBeforeTheComparison) {
+  std::vector<api::Evidence> all{EvidenceOf(kUs), EvidenceOf(kEu), EvidenceOf(kAp)};
+  for (api::Evidence& one : all) one.invites_clients = one.region != kUs;
+  api::Inquiry of_backup(api::Question::kFitForClients, ThreeRegions(), kUs, 0s);
+  of_backup.Add(SurveyOf(all));
+  EXPECT_TRUE(of_backup.Judge().uncompared);
+  EXPECT_EQ(CheckOfUs(SurveyOf(all)).exit_code, 1);
 }
 
 TEST(RegionCheckTest, ARegionThatRefusesIsNotCalledSilent) {
