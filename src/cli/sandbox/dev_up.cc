@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/host_port.h"
+#include "cli/admin/home_survey.h"
 #include "cli/connect.h"
 #include "cli/credentials_folder.h"
 #include "cli/exit_codes.h"
@@ -213,6 +214,22 @@ void AwaitLoaded(const Sandbox& sandbox) {
   }
 }
 
+// A home with standbys serves a moment after its regions have loaded, unless a link is cut.
+void AwaitHomes(const Sandbox& sandbox) {
+  const Instant deadline = io::Now().monotonic + std::chrono::seconds(5);
+  for (const topology::Placement& home : sandbox.topology().placements) {
+    const auto serves = [&](const ProcessSpec& process) {
+      const auto status = process.role == Role::kNode ? StatusOf(process.http) : std::nullopt;
+      return status &&
+             status->value(nlohmann::json::json_pointer("/homes") / home.name / "serves", false);
+    };
+    while (HasStandbys(home) && io::Now().monotonic < deadline &&
+           std::ranges::none_of(sandbox.processes(), serves)) {
+      io::SleepFor(kReadyPoll);
+    }
+  }
+}
+
 // Shows a job that crosses regions, if there are several: the last two regions that reach the home.
 void SuggestAJob(const Sandbox& sandbox) {
   const topology::Topology& topology = sandbox.topology();
@@ -307,7 +324,8 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
     io::SleepFor(kReadyPoll);
   }
   if (!joining.empty())
-    std::puts("Those that a running system already lists rejoin by themselves.");
+    std::puts(
+        "A node that the topology in force already lists needs no apply: it rejoins by itself.");
   return true;
 }
 
@@ -328,6 +346,7 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   const auto patience = std::chrono::seconds(options.patience_s);
   if (!AwaitReady(*sandbox, all, Awaited::kServes, patience)) return kExitNo;
   AwaitLoaded(*sandbox);
+  AwaitHomes(*sandbox);
   if (sandbox->Find(kEmulatorName) != nullptr) {
     const Settings& settings = sandbox->settings();
     std::printf("up: %zu processes; WAN emulated with %llu ms one way and %llu Mbit/s\n",
