@@ -386,7 +386,12 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
         CompareHomes(was, is, plan);
         CompareEviction(was, is, plan);
         if (was.Staying() == is.Staying()) return;
-        plan.changes.push_back("placement " + is.name + " has a different replication factor");
+        const bool keeps_regions = std::ranges::equal(
+            was.Staying(), is.Staying(),
+            [](const auto& one, const auto& other) { return one.first == other.first; });
+        plan.changes.push_back("placement " + is.name +
+                               (keeps_regions ? " has a different replication factor"
+                                              : " has a different set of regions"));
         CompareHolders(present, next, was, is, plan);
         for (const auto& [region, copies] : is.replicas) {
           const auto former = was.replicas.find(region);
