@@ -7,9 +7,11 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "io/rocksdb/rocksdb_versions.h"
 #include "io/scratch_directory.h"
 
 namespace meridian::io {
@@ -53,6 +55,28 @@ TEST(ColumnFamiliesTest, TheIndexTakesFewBytesOfTheCacheForABlock) {
   ASSERT_TRUE(reader.Open(path).ok());
   const auto table = reader.GetTableProperties();
   EXPECT_LT(table->index_size, 10 * table->num_data_blocks);
+}
+
+TEST(ColumnFamiliesTest, AHundredFilesInLevel0SlowWritesAndDoNotStopThem) {
+  const test::ScratchDirectory scratch;
+  const rocksdb::Options options(DatabaseOptions({}), ColumnFamilies({}).back().options);
+  std::unique_ptr<rocksdb::DB> db;
+  ASSERT_TRUE(OpenDatabase(db, options, (scratch.path() / "data").string()).ok());
+  const auto property = [&](const std::string& name) {
+    std::uint64_t value = 0;
+    EXPECT_TRUE(db->GetIntProperty(name, &value));
+    return value;
+  };
+  // Without threads nothing is compacted. The next store that opens starts them again.
+  options.env->SetBackgroundThreads(0, rocksdb::Env::LOW);
+  rocksdb::FlushOptions at_once;
+  at_once.allow_write_stall = true;
+  for (int file = 0; file < 100; ++file) {
+    ASSERT_EQ(property(rocksdb::DB::Properties::kIsWriteStopped), 0U) << file;
+    ASSERT_TRUE(db->Put({}, "key", "value").ok());
+    ASSERT_TRUE(db->Flush(at_once).ok());
+  }
+  EXPECT_GT(property(rocksdb::DB::Properties::kActualDelayedWriteRate), 0U);
 }
 
 }  // namespace

@@ -26,6 +26,10 @@ constexpr std::size_t kVoteKeyBytes = 10;
 // A smaller value shares its block with others.
 constexpr std::uint64_t kBlobBytesLeast = 4096;
 
+// From 20 files in level 0, RocksDB slows writes by one step for each flush or compaction. Its own
+// stop at 36 files comes before those steps have found the rate that compaction can follow.
+constexpr int kLevel0FilesMax = 128;
+
 bool Supports(rocksdb::CompressionType compression) {
   const auto supported = rocksdb::GetSupportedCompressions();
   return std::ranges::find(supported, compression) != supported.end();
@@ -51,6 +55,7 @@ rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>
   rocksdb::ColumnFamilyOptions family;
   family.write_buffer_size = buffer_bytes;
   family.max_write_buffer_number = 3;
+  family.level0_stop_writes_trigger = kLevel0FilesMax;
   family.compression =
       Supports(rocksdb::kLZ4Compression) ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
   family.level_compaction_dynamic_level_bytes = true;
