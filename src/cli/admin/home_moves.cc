@@ -274,8 +274,10 @@ std::optional<int> FollowMove(HomeLinks& links, const HomeMove& move, bool may_e
       return kExitUnavailable;
     }
     if (io::Now().monotonic < deadline) continue;
-    Complain("home " + move.home.name + " has not moved to " + target + " in time" + objection +
-             (is_ordered ? ", and still may: see `meridian home status`" : ""));
+    std::string text = "home " + move.home.name + " has not moved to " + target + " in time";
+    text += objection;
+    if (is_ordered) text += ", and still may: see `meridian home status`";
+    Complain(text);
     return is_ordered ? kExitMaybe : kExitUnavailable;
   }
 }

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "base/host_port.h"
-#include "cli/admin/home_survey.h"
 #include "cli/connect.h"
 #include "cli/credentials_folder.h"
 #include "cli/exit_codes.h"
@@ -214,7 +213,7 @@ void AwaitLoaded(const Sandbox& sandbox) {
   }
 }
 
-// A home with standbys serves a moment after its regions have loaded, unless a link is cut.
+// A home with a log serves a moment after its regions have loaded, unless a link is cut.
 void AwaitHomes(const Sandbox& sandbox) {
   const Instant deadline = io::Now().monotonic + std::chrono::seconds(5);
   for (const topology::Placement& home : sandbox.topology().placements) {
@@ -223,7 +222,7 @@ void AwaitHomes(const Sandbox& sandbox) {
       return status &&
              status->value(nlohmann::json::json_pointer("/homes") / home.name / "serves", false);
     };
-    while (HasStandbys(home) && io::Now().monotonic < deadline &&
+    while (home.HasLog() && io::Now().monotonic < deadline &&
            std::ranges::none_of(sandbox.processes(), serves)) {
       io::SleepFor(kReadyPoll);
     }
