@@ -437,8 +437,8 @@ class Run {
     audits_.Check(cluster_);
     CheckRegionsAreEqual(cluster_, violations_);
     if (!violations_.empty() || !rot_.OneIn(4)) return;
-    if (absence_.is_on() || region_changes_.is_on())
-      cluster_.RunFor(local::kRepairsWaitAfterRefill);
+    // Any run may have refilled a partition, if only because of a backlog.
+    cluster_.RunFor(local::kRepairsWaitAfterRefill);
     audits_.ExpectFindings();
     CheckRotIsMended(cluster_, rot_, violations_);
   }
