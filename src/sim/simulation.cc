@@ -316,7 +316,7 @@ class Run {
     if (cluster_options_.cache.is_on())
       PlanDiskStalls(cluster_, Random(HashOf("stalls", seed)), options_.storm);
     Storm();
-    workload_.Stop();
+    if (HasAcknowledged()) workload_.Stop();
     type_workload_.Stop();
     order_workload_.Stop();
     redis_workload_.Stop();
@@ -330,6 +330,7 @@ class Run {
     revocations_.Stop();
     faults_.Heal();
     regions_.Heal();
+    if (!HasAcknowledged()) WorkAfterHealing();
     const bool is_at_rest = AwaitRest();
     verdicts_.Stop();
     if (is_at_rest) Judge();
@@ -365,12 +366,26 @@ class Run {
     revocations_.Look(violations_);
   }
 
-  void Storm() {
-    const Instant end = cluster_.queue().now() + options_.storm + absence_.lasts / 2;
+  void Storm() { RunAndLook(options_.storm + absence_.lasts / 2); }
+
+  void RunAndLook(Duration duration) {
+    const Instant end = cluster_.queue().now() + duration;
     while (cluster_.queue().now() < end) {
       cluster_.RunFor(std::min<Duration>(kPoll, end - cluster_.queue().now()));
       Look();
     }
+  }
+
+  bool HasAcknowledged() const {
+    return std::ranges::any_of(workload_.history(),
+                               [](const Op& op) { return op.fate == Fate::kAcked; });
+  }
+
+  // Disks of format 2 stay closed while a region is silent, which may be for the whole storm. The
+  // clients then go on, so that the checkers have something to judge.
+  void WorkAfterHealing() {
+    RunAndLook(options_.storm);
+    workload_.Stop();
   }
 
   bool AwaitRest() {
