@@ -6,7 +6,7 @@
 # scripts/tidy.py checks the includes against the same table.
 
 cmake_minimum_required(VERSION 3.25)
-project(Meridian VERSION 0.5.0 LANGUAGES C CXX)
+project(Meridian VERSION 0.6.0 LANGUAGES C CXX)
 
 include(CMakeDependentOption)
 option(MERIDIAN_SERVERS "Build the servers and tools; OFF: only the C++ client" ${PROJECT_IS_TOP_LEVEL})

@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Meridian
-  version: 0.5.0
+  version: 0.6.0
   description: |
     An active-active, geo-distributed key-value store. docs/http.md explains what this lists.
     Every GET may be a HEAD. Keys, members and fields are percent-encoded; one that is not UTF-8 is

@@ -40,6 +40,10 @@ enum class Capability : std::uint8_t {
   kRenewedWaits,        // A blocked command goes on waiting without naming its keys again.
   kStepGroups,          // The steps of one connection travel to a sequencer in one request.
   kNearestReads,        // One copy, or a standby, may answer a step that only reads.
+  kMergeChoice,         // A topology says how Redis keys merge, and no write leaves the order.
+  kCommutingUpdates,    // Float increments, those of fields with a TTL, and best scores merge.
+  kLoadingOnReturn,     // A region with intact disks asks the others what it has missed.
+  kClosingLostHomes,    // A home that has lost its only disks stays closed.
 };
 
 // Returns the first format that has the capability.
@@ -71,6 +75,10 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kRenewedWaits:
     case Capability::kStepGroups:
     case Capability::kNearestReads: return 5;
+    case Capability::kMergeChoice:
+    case Capability::kCommutingUpdates:
+    case Capability::kLoadingOnReturn:
+    case Capability::kClosingLostHomes: return 6;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

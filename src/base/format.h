@@ -4,7 +4,8 @@
 //     2   release 0.2; this release opens its disks and backups, but does not run it
 //     3   release 0.3; this release runs it too
 //     4   release 0.4; this release runs it too
-//     5   this release, once an upgrade is finalized, or in a new system
+//     5   release 0.5; this release runs it too
+//     6   this release, once an upgrade is finalized, or in a new system
 //
 // A system keeps its format while its processes are replaced, so any of them can go back to the
 // previous release. The format is raised for good (local/upgrade). The first view of a region has
@@ -43,6 +44,7 @@ inline constexpr std::array kFormatReleases{
     FormatRelease{.format = 3, .revision = 8, .protocol = 3},
     FormatRelease{.format = 4, .revision = 2, .protocol = 4},
     FormatRelease{.format = 5, .revision = 1, .protocol = 5},
+    FormatRelease{.format = 6, .revision = 1, .protocol = 6},
 };
 
 inline constexpr Format kNewestFormat = kFormatReleases.back().format;

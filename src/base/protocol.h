@@ -8,6 +8,7 @@
 //     4   a region that has lost its disks finds out when it has caught up (api/loading.h),
 //         and format 4
 //     5   format 5
+//     6   format 6
 //
 // Both ends of a connection tell the newest that they speak; what is sent is of the older of the
 // two, or of an earlier one that says the same.
@@ -21,7 +22,7 @@ namespace meridian {
 using Protocol = std::uint8_t;
 
 inline constexpr Protocol kOldestProtocol = 1;
-inline constexpr Protocol kNewestProtocol = 5;
+inline constexpr Protocol kNewestProtocol = 6;
 // The first that has compressed frames.
 inline constexpr Protocol kCompressedFrames = 2;
 // The first that knows format 3, and the messages that agree on it.

@@ -19,14 +19,19 @@ TEST(CapabilityTest, ReleasedCapabilitiesKeepTheirFormats) {
   ExpectFirstFormat(4, {kOneRoundWrites, kSlotBarriers, kReceipts, kBundles, kStarvationNotices,
                         kStartingRefusals, kLeavingDiskChecks, kBlobFiles, kHyperLogLogs, kHomes,
                         kQuietFormatGossip});
+  ExpectFirstFormat(5, {kPageStreams, kLinkSettings, kHealthNotices, kAddressedRows, kEviction,
+                        kNumberedBroadcasts, kLargeCommands, kPagedValues, kRenewedWaits,
+                        kStepGroups, kNearestReads});
 }
 
 TEST(CapabilityTest, ReleasedFormatsKeepTheirRevisionsAndProtocols) {
   EXPECT_EQ(RevisionOf(3), 8U);
   EXPECT_EQ(RevisionOf(4), 2U);
+  EXPECT_EQ(RevisionOf(5), 1U);
   EXPECT_EQ(ProtocolRequiredBy(kNoFormat), 1);
   EXPECT_EQ(ProtocolRequiredBy(3), 3);
   EXPECT_EQ(ProtocolRequiredBy(4), 4);
+  EXPECT_EQ(ProtocolRequiredBy(5), 5);
   EXPECT_EQ(NewestFormatOf(2), 2);
   EXPECT_EQ(NewestFormatOf(4), 4);
 }
