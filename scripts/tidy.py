@@ -149,6 +149,7 @@ UNTESTED_FILES = {
     "homelog/progress.cc": "tests/sim/home_log_test.cc",
     # Through their programs, and through the readers of rows.
     "node/transactions/*.cc": "tests/unit/redis/transactions_test.cc",
+    "topology/merged_databases.cc": "tests/unit/topology/merge_settings_test.cc",
     "types/slot.cc": "tests/unit/redis/data_commands_test.cc",
     "types/entry_reader.cc": "tests/unit/redis/data_commands_test.cc",
     "types/keys/*.cc": "tests/unit/redis/in_parts_test.cc",

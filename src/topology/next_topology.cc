@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "topology/databases.h"
+#include "topology/merge_settings.h"
 #include "topology/placement_holders.h"
 #include "topology/region_change.h"
 #include "topology/stored_ids.h"
@@ -114,7 +115,9 @@ PlannedFile PlanFile(const Layout& present, const TopologyFile& file) {
     refused.changes = Compare(before, next).changes;
     return {std::move(next), std::move(refused)};
   }
+  KeepMerging(before, next);
   TopologyPlan plan = PlanChange(before, present.tables, next);
+  RefuseMissingChoices(before, next, plan);
   JudgeRecords(before, next, plan);
   JudgeRanges(before, file, next, plan);
   return {std::move(next), std::move(plan)};
@@ -145,6 +148,7 @@ Topology AsUnderstood(const Topology& file, const Topology& in_force) {
   KeepWhatHappened(in_force, stated, understood);
   if (in_force.UsesFormat3() && !KeepRecords(in_force, understood)) return file;
   KeepReleased(in_force, understood);
+  KeepMerging(in_force, understood);
   understood.epoch = file.epoch;
   return understood;
 }
@@ -182,6 +186,7 @@ Topology WithoutFormat3(Topology topology) {
     space.linearizable = false;
     space.allow_flush = false;
     space.keyspace_events.clear();
+    space.merge = Merge::kUnset;
   }
   return topology;
 }

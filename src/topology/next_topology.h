@@ -2,6 +2,7 @@
 // adds what it keeps itself:
 //
 //     the epoch, drained, away, who decides      unless the file states them
+//     `merge` and `pubsub`                       unless the file states them
 //     stored ids and retired namespaces          topology/stored_ids.h, from format 3 on
 //     the numbers of Redis databases             topology/databases.h, from format 3 on
 //

@@ -121,6 +121,11 @@ bool Topology::HasReadLevels() const {
   return std::ranges::count(namespaces, ReadLevel::kOne, &Namespace::read_level) != 0;
 }
 
+bool Topology::HasMerging() const {
+  return std::ranges::any_of(namespaces,
+                             [](const Namespace& space) { return space.merge != Merge::kUnset; });
+}
+
 bool Topology::HasLinkSettings() const {
   return !links.empty() || std::ranges::any_of(regions, [](const Region& region) {
     return region.filled_from != RegionId{};

@@ -12,7 +12,7 @@
 //
 // Fields of format 3 are encoded only where they are used, behind a mark that makes the previous
 // release refuse the bytes. A topology that uses none of them has the bytes of format 2. Those of
-// formats 4 and 5 come last, each behind a mark of their own.
+// later formats come last, each behind a mark of their own.
 
 #pragma once
 
@@ -178,6 +178,13 @@ using Policy = crdt::Policy;
 enum class Durability : std::uint8_t { kSync, kOs };
 enum class WriteLevel : std::uint8_t { kLocalQuorum, kGlobalQuorum };
 enum class ReadLevel : std::uint8_t { kLocalQuorum, kOne };
+// How the regions of a Redis database without a home get along (base/merge_rules.h).
+enum class Merge : std::uint8_t {
+  kUnset,  // The file has no `merge`. In a running system, the database is of an earlier format.
+  kStrict,
+  kLoose,
+  kUndecided,  // The system has noted that the database began in format 6, without a `merge`.
+};
 
 struct Namespace {
   NamespaceId id;
@@ -197,6 +204,7 @@ struct Namespace {
   bool allow_flush = false;   // FLUSHDB may delete all of its keys.
   std::string keyspace_events = {};  // These are the letters of Redis' notify-keyspace-events.
   ReadLevel read_level = ReadLevel::kLocalQuorum;  // This is the default of its Redis clients.
+  Merge merge = Merge::kUnset;
 
   bool UsesFormat3() const {
     return write_level != WriteLevel::kLocalQuorum || file_id != NamespaceId{} ||
@@ -265,6 +273,8 @@ struct Topology {
   std::vector<Link> links = {};  // They ascend by their regions.
   // With `redis_cluster`, a node lists and counts only the keys of its own slots.
   bool redis_sharded = false;
+  // It was read from a file that has no `pubsub`. This is not encoded.
+  bool omits_pubsub = false;
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
@@ -308,6 +318,8 @@ struct Topology {
   bool HasCaches() const;
   bool HasDiscovery() const;  // Whether it has a sentinel port, or is sharded.
   bool HasReadLevels() const;
+  // Whether any namespace has a `merge`, which came with release 0.6.
+  bool HasMerging() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -317,23 +329,34 @@ struct Topology {
     constexpr unsigned kOfCaches = 1U << 10;
     constexpr unsigned kOfDiscovery = 1U << 11;
     constexpr unsigned kOfReadLevels = 1U << 12;
+    constexpr unsigned kOfMerging = 1U << 13;
     unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) +
                     (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U) +
-                    (HasDiscovery() ? kOfDiscovery : 0U) + (HasReadLevels() ? kOfReadLevels : 0U);
+                    (HasDiscovery() ? kOfDiscovery : 0U) + (HasReadLevels() ? kOfReadLevels : 0U) +
+                    (HasMerging() ? kOfMerging : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfReadLevels, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfMerging, "too many partitions");
     if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
     if ((bits & kOfLinks) != 0) SerializeLinks(archive);
     if ((bits & kOfCaches) != 0) SerializeCaches(archive);
     if ((bits & kOfDiscovery) != 0) SerializeDiscovery(archive);
     if ((bits & kOfReadLevels) != 0) SerializeReadLevels(archive);
+    if ((bits & kOfMerging) != 0) SerializeMerging(archive);
   }
 
  private:
+  template <class Archive>
+  void SerializeMerging(Archive& archive) {
+    for (Namespace& space : namespaces) {
+      archive(space.merge);
+      codec::Require(space.merge <= Merge::kUndecided, "unknown way to merge");
+    }
+    codec::Require(HasMerging(), "a mark without fields");
+  }
   template <class Archive>
   void SerializeReadLevels(Archive& archive) {
     for (Namespace& space : namespaces) {

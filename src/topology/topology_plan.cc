@@ -6,6 +6,7 @@
 #include "topology/cache_settings.h"
 #include "topology/databases.h"
 #include "topology/links.h"
+#include "topology/merge_settings.h"
 #include "topology/size_settings.h"
 
 namespace meridian::topology {
@@ -328,12 +329,6 @@ void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& pl
                        "that were acknowledged");
 }
 
-bool HasRedisPort(const Topology& topology) {
-  return std::ranges::any_of(topology.regions, [](const Region& region) {
-    return std::ranges::any_of(region.nodes, [](const Node& node) { return node.redis.port != 0; });
-  });
-}
-
 // Clients of Redis know a namespace by its number only.
 void CompareDatabases(const Topology& present, const Topology& next, TopologyPlan& plan) {
   const std::vector<const Namespace*> before = DatabasesOf(present);
@@ -493,6 +488,7 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   CompareLinks(present, next, plan);
   CompareNamespaces(present, next, plan);
   CompareDatabases(present, next, plan);
+  CompareMerging(present, next, plan);
 }
 
 // Whose copies of one partition go to whom, in the order of the lists.

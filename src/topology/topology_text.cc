@@ -14,6 +14,7 @@
 #include "topology/databases.h"
 #include "topology/home_settings.h"
 #include "topology/link_settings.h"
+#include "topology/merge_settings.h"
 #include "topology/size_settings.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
@@ -78,6 +79,7 @@ class Reader {
     for (const YamlEntry& entry : top.Entries("placements", true, kPlacementsMax)) {
       ReadPlacement(entry);
     }
+    merge_ = ReadMerge(top);
     const auto namespaces = top.Entries("namespaces", true, kNamespacesMax);
     for (const YamlEntry& entry : namespaces) ReadNamespace(entry);
     if (!namespaces.empty() && topology_.FindNamespace("default") == nullptr) {
@@ -90,7 +92,7 @@ class Reader {
     const auto cluster = top.Choice("redis_cluster", {"false", "true", "sharded"}, 0);
     topology_.redis_cluster = cluster != 0;
     topology_.redis_sharded = cluster == 2;
-    topology_.global_pubsub = top.Choice("pubsub", {"regional", "global"}, 0) == 1;
+    ReadPubSub(top, topology_);
     ReadDecidingRegion(top);
     top.Finish();
     SortById(topology_.regions);
@@ -372,6 +374,7 @@ class Reader {
     space.linearizable = map.Choice("linearizable", {"false", "true"}, is_in_home ? 1 : 0) == 1;
     ReadSettingsOfHome(map, is_in_home ? &*found : nullptr, space);
     if (found != topology_.placements.end()) CheckSpaceOfCache(map, *found, space);
+    ReadMergeOfNamespace(map, topology_, merge_, space);
     space.allow_flush = map.Choice("allow_flush", {"false", "true"}, is_range ? 1 : 0) == 1;
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));
@@ -501,6 +504,7 @@ class Reader {
   std::set<RegionId> with_away_;
   std::set<std::uint16_t> in_ranges_;
   std::set<std::string> vacant_;  // These placements say `replicas: {}`.
+  Merge merge_ = Merge::kUnset;   // This is the default of the namespaces.
   std::size_t nodes_ = 0;
   std::map<std::string, std::string> claims_;  // what must be unique -> the line that has it
 };

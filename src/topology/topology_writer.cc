@@ -1,9 +1,11 @@
 #include "topology/topology_writer.h"
 
+#include <algorithm>
 #include <set>
 
 #include "topology/cache_settings.h"
 #include "topology/links.h"
+#include "topology/merge_settings.h"
 
 namespace meridian::topology {
 namespace {
@@ -71,6 +73,13 @@ const char* StateText(RegionState state) {
 const char* ClusterText(const Topology& topology) {
   if (topology.redis_sharded) return "redis_cluster: sharded\n";
   return topology.redis_cluster ? "redis_cluster: true\n" : "";
+}
+
+// Only a file that has a `merge` has the default `global`.
+const char* PubSubText(const Topology& topology) {
+  if (topology.global_pubsub) return "pubsub: global\n";
+  const auto has_merge = [](const Namespace& space) { return !MergeText(space.merge).empty(); };
+  return std::ranges::any_of(topology.namespaces, has_merge) ? "pubsub: regional\n" : "";
 }
 
 enum class FileUse : std::uint8_t { kOrder, kOperator };
@@ -145,6 +154,7 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.changes_s == 0 ? "" : ", changes: " + std::to_string(space.changes_s) + "s") +
          (space.write_level == WriteLevel::kGlobalQuorum ? ", write_level: global_quorum" : "") +
          (space.read_level == ReadLevel::kOne ? ", read_level: one" : "") +
+         (MergeText(space.merge).empty() ? "" : ", merge: " + MergeText(space.merge)) +
          (space.linearizable ? ", linearizable: true" : "") +
          (space.allow_flush ? ", allow_flush: true" : "") +
          (space.keyspace_events.empty()
@@ -186,8 +196,7 @@ std::string FileText(const Topology& topology, FileUse use) {
   for (const Namespace& space : topology.namespaces) text += NamespaceText(topology, space);
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
          ", value_bytes: " + Text(topology.limits.value_bytes) + BudgetText(topology.limits) +
-         "}\n" + CorsText(topology.cors) + ClusterText(topology) +
-         (topology.global_pubsub ? "pubsub: global\n" : "");
+         "}\n" + CorsText(topology.cors) + ClusterText(topology) + PubSubText(topology);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "base/capability.h"
 #include "topology/links.h"
+#include "topology/merge_settings.h"
 #include "topology/placement_holders.h"
 
 namespace meridian::topology {
@@ -67,10 +68,14 @@ View ViewWhenJoined(const View& view) {
   return after;
 }
 
-View ViewWithFormat(const View& view, Format format) {
+View ViewWithFormat(const View& view, Format format, bool is_new_system) {
   View after = view;
   ++after.number;
   after.format = format;
+  // Any later epoch was decided elsewhere, and is taken as it is.
+  if (is_new_system && Supports(format, Capability::kMergeChoice) &&
+      view.layout.epoch() == Epoch{1})
+    MarkUndecided({}, after.layout.topology);
   if (!Supports(format, Capability::kShortFallbackLists) ||
       Supports(view.format, Capability::kShortFallbackLists))
     return after;

@@ -93,8 +93,8 @@ View FirstView(Topology topology, Bytes text, Format format = kOldestFormat);
 View FirstViewOfComer(Layout layout);
 // The view after `view` when the region has been given all that it was to hold.
 View ViewWhenJoined(const View& view);
-// The view after `view` when an upgrade is finalized.
-View ViewWithFormat(const View& view, Format format);
+// The view after `view` when an upgrade is finalized, or when a new system takes its format.
+View ViewWithFormat(const View& view, Format format, bool is_new_system = false);
 // The view after `view` when garbage collection stops waiting for a node, or waits for it again.
 View ViewWithLeftOut(const View& view, NodeId node, bool is_left_out);
 // The layout that serves reads and has all rows: the former one while the view is staging.

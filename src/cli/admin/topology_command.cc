@@ -17,6 +17,7 @@
 #include "topology/cache_settings.h"
 #include "topology/databases.h"
 #include "topology/links.h"
+#include "topology/merge_settings.h"
 #include "topology/next_topology.h"
 #include "topology/size_settings.h"
 #include "topology/topology_text.h"
@@ -59,6 +60,10 @@ void Describe(const std::string& file, const topology::Topology& topology) {
                : keeps_order       ? "; read_level has no effect, since the order is kept"
                                    : "; nearest reads";
     }
+    if (space.merge != topology::Merge::kUnset) {
+      where += ServesRedis(space) ? "; merge " + MergeText(space.merge)
+                                  : "; merge has no effect without Redis clients";
+    }
     if (space.linearizable) where += "; linearizable";
     if (space.allow_flush) where += "; allows FLUSHDB";
     if (!space.keyspace_events.empty()) where += "; notifies " + space.keyspace_events;
@@ -88,7 +93,12 @@ int Validate(const std::string& file) {
     Complain(FormatCount(mistakes->size()) + (mistakes->size() == 1 ? " error" : " errors"));
     return kExitNo;
   }
-  Describe(file, std::get<topology::Topology>(parsed));
+  const auto& topology = std::get<topology::Topology>(parsed);
+  if (const auto why = ObjectionToNewSystem(topology)) {
+    std::printf("%s: %s\n", Printable(file).c_str(), why->c_str());
+    return Complain("1 error"), kExitNo;
+  }
+  Describe(file, topology);
   return kExitOk;
 }
 

@@ -20,6 +20,7 @@
 #include "io/process/this_process.h"
 #include "io/tcp/line_client.h"
 #include "topology/databases.h"
+#include "topology/merge_settings.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
@@ -158,11 +159,15 @@ Result<Done> PrepareCredentials(const Sandbox& sandbox) {
   return issued ? folder.ReissueClients(*authority, kLast) : issued.failure();
 }
 
+bool HasNoData(const Home& home) {
+  return io::FilesIn(home.root() + "/data").empty();
+}
+
 // A process whose file has no epoch waits for a running system. A sandbox without data is a new
 // one, so its processes begin with a copy of the file as epoch 1.
 Result<Done> StartNewOrMissing(const Sandbox& sandbox) {
   const Home& home = sandbox.home();
-  if (sandbox.topology().epoch != Epoch{} || !io::FilesIn(home.root() + "/data").empty()) {
+  if (sandbox.topology().epoch != Epoch{} || !HasNoData(home)) {
     return StartMissing(sandbox);
   }
   topology::Topology first = sandbox.topology();
@@ -182,6 +187,9 @@ Result<Sandbox> StartAsWanted(const Home& home, const UpOptions& options) {
   if (!settings) return settings.failure();
   Result<topology::Topology> topology = LoadTopology(settings->topology);
   if (!topology) return Fail(ErrorCode::kInvalidArgument, topology.error().message);
+  if (const auto why = ObjectionToNewSystem(*topology);
+      why && topology->epoch <= Epoch{1} && HasNoData(home))
+    return Fail(ErrorCode::kInvalidArgument, settings->topology + ": " + *why);
   Sandbox sandbox(home, std::move(*topology), *settings);
   if (const auto may = MayUseData(sandbox); !may) return may.failure();
   if (const auto may = MayChange(sandbox); !may) return may.failure();

@@ -7,6 +7,8 @@
 #include "base/capability.h"
 #include "base/fail_stop.h"
 #include "local/messages/view_messages.h"
+#include "topology/merge_settings.h"
+#include "topology/merged_databases.h"
 #include "topology/next_topology.h"
 #include "topology/placement_holders.h"
 #include "topology/size_settings.h"
@@ -54,6 +56,8 @@ const char* UnmetFormatNeed(Format format, const topology::Topology& present,
   if (!Supports(format, Capability::kLargeCommands) && HasLargeSizes(wanted.limits) &&
       !HasLargeSizes(present.limits))
     return "keys over 1,024 bytes and values over 4 MiB need format 5";
+  if (!Supports(format, Capability::kMergeChoice) && wanted.HasMerging() && !present.HasMerging())
+    return "`merge` needs format 6";
   return nullptr;
 }
 
@@ -115,6 +119,17 @@ void ViewChange::CompareFile(const topology::Topology& in_force) {
   if (const auto mismatch = start_file_->Compare(in_force, had_time_)) {
     log_.Write(Severity::kWarning, *mismatch);
   }
+}
+
+// A node on an empty disk cannot tell a new system from one that it rejoins, so it has started.
+void ViewChange::ReportMissingChoice() {
+  const topology::Topology& topology = view_.layout.topology;
+  const auto lacks_choice = [&](const topology::Namespace& space) {
+    return MergeRulesOf(topology, space, view_.format).lacks_choice;
+  };
+  if (std::ranges::none_of(topology.namespaces, lacks_choice)) return;
+  if (const auto why = ObjectionToNewSystem(topology))
+    log_.Write(Severity::kError, *why + ". Until that is applied, those commands are refused");
 }
 
 // The nodes of the layout that was in force before a change decide about all its steps.
@@ -217,6 +232,7 @@ void ViewChange::Adopt(Moment now, View view) {
                                   ")" +
                                   (ring_.HasSelf() ? "" : "; this node is no longer part of it"));
   CompareFile(view_.layout.topology);
+  ReportMissingChoice();
   AnswerWishes(now);
   SendNotices();
   next_notice_ = now.monotonic + options_.interval;
@@ -524,6 +540,8 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
         std::string(need) + ": upgrade all processes, and run `meridian upgrade finalize`");
   }
   topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
+  if (Supports(view_.format, Capability::kMergeChoice))
+    MarkUndecided(present.topology, next.topology);
   for (const topology::Region& region : next.topology.regions) {
     const auto former = present.tables.find(region.id);
     const topology::PartitionTable* before =
@@ -552,10 +570,10 @@ bool ViewChange::Propose(Moment now, topology::Topology next) {
   return paxos_.HasWish();
 }
 
-void ViewChange::ProposeFormat(Moment now, Format format) {
+void ViewChange::ProposeFormat(Moment now, Format format, bool is_new_system) {
   if (view_.number == 0 || view_.stage != Stage::kStable || view_.format >= format) return;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return;
-  paxos_.Propose(now, Encode(ViewWithFormat(view_, format)));
+  paxos_.Propose(now, Encode(ViewWithFormat(view_, format, is_new_system)));
 }
 
 bool ViewChange::ProposeLeftOut(Moment now, NodeId node, bool is_left_out) {

@@ -98,7 +98,7 @@ class ViewChange final : public Part {
   bool BeginWith(Moment now, topology::View first);
 
   // Proposes the next view with this format, unless a change is under way or this node has no vote.
-  void ProposeFormat(Moment now, Format format);
+  void ProposeFormat(Moment now, Format format, bool is_new_system);
   // Proposes that garbage collection leaves the node out, or waits for it again. A node comes back
   // only after it has confirmed the view that left it out. Returns whether anything was proposed.
   bool ProposeLeftOut(Moment now, NodeId node, bool is_left_out);
@@ -129,6 +129,7 @@ class ViewChange final : public Part {
 
   void Store();
   bool NobodyHasView(Moment now, const topology::Region& region) const;
+  void ReportMissingChoice();
   void CompareFile(const topology::Topology& in_force);
   bool CanChange(RequestTag tag, std::uint64_t epoch);
   // A removed node that still has rows for others, and that the next change would cut off from

@@ -19,10 +19,19 @@ struct FormatNotice {
 
   Format format = kNoFormat;
   bool wants_answer = false;
+  // The system has never merged Redis keys unasked. This is told only from format 6 on.
+  bool is_new_system = false;
 
+  // The flag shares the format's byte, which any release takes for a format that it lacks.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(format, wants_answer);
+    constexpr unsigned kNewSystem = 128;
+    const auto own = static_cast<Format>(format + (is_new_system ? kNewSystem : 0U));
+    Format both = own;
+    archive(both, wants_answer);
+    if (both == own) return;  // It is being written, or has its defaults.
+    format = static_cast<Format>(both % kNewSystem);
+    is_new_system = both >= kNewSystem;
   }
 };
 

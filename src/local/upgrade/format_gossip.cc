@@ -84,7 +84,8 @@ std::string FormatGossip::Objection() const {
 }
 
 void FormatGossip::Tell(ProcessId process, bool wants_answer) {
-  turn_.Send(process, Pack(FormatNotice{is_running() ? known() : kNoFormat, wants_answer}));
+  const bool is_new = Supports(known(), Capability::kMergeChoice) && is_new_system();
+  turn_.Send(process, Pack(FormatNotice{is_running() ? known() : kNoFormat, wants_answer, is_new}));
 }
 
 // The notice lifts the ceiling of a process that has one. Release 0.2 logs it as unknown.
@@ -103,6 +104,7 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
 }
 
 void FormatGossip::OnNotice(ProcessId from, const FormatNotice& notice) {
+  if (notice.is_new_system) LearnNewSystem();
   if (notice.format >= kOldestRunningFormat) Learn(std::min(notice.format, kNewestFormat));
   if (notice.wants_answer && is_running() && notice.format < known()) Tell(from, false);
 }

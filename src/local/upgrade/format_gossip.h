@@ -1,6 +1,6 @@
 // What a node or gateway knows of its system's format, and how that spreads.
 //
-//     none, or 2 from the disk ──> 3 ──> 4 ──> 5      It only rises, and may skip a step.
+//     none, or 2 from the disk ──> 3 ──> 4 ──> 5 ──> 6      It only rises, and may skip a step.
 //
 // Under a view of format 3 or less, a process exchanges a notice with its peers each second. From
 // format 4 on, only gateways of different regions do, and whoever knows more than its region's view
@@ -48,6 +48,8 @@ class FormatGossip {
   bool Take(Moment now, const Message& message);
   // Raises what is known. The view's format counts without this.
   void Learn(Format format) { learned_ = std::max(learned_, format); }
+  // Notes that the system begins in a format that has `merge`. That spreads with the format.
+  void LearnNewSystem() { is_new_system_ = true; }
   // Sends the call one hop toward its receiver, unless its answer is known here already.
   void Send(const FormatCall& call);
   // Returns the answers to this process's calls that have come since the last time.
@@ -60,6 +62,7 @@ class FormatGossip {
   Format known() const;
   // Whether the system is known to have a format that this release runs.
   bool is_running() const { return known() >= kOldestRunningFormat; }
+  bool is_new_system() const { return is_new_system_ || ring_.topology().HasMerging(); }
   bool is_final() const { return known() == kNewestFormat; }
   // The newest protocol that the transports may announce.
   Protocol speaks() const { return std::max(ceiling_, ProtocolRequiredBy(known())); }
@@ -101,6 +104,7 @@ class FormatGossip {
   Log& log_;
   const Protocol ceiling_;
   Format learned_ = kNoFormat;
+  bool is_new_system_ = false;
   std::map<ProcessId, Peer> peers_;
   std::optional<Instant> met_since_;  // Some peer of format 2 has been heard ever since.
   bool has_given_up_ = false;

@@ -143,6 +143,7 @@ void Upgrade::JudgeSurvey(Moment now) {
   const bool is_news = std::exchange(obstacles_, obstacles) != obstacles;
   if (is_news && IsHeld() && !gossip_.MeetsFormat2()) log_.Write(Severity::kWarning, WhyHeld());
   if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
+  if (RisesUnasked() && Supports(goal, Capability::kMergeChoice)) gossip_.LearnNewSystem();
   if (RisesUnasked() || !operators_.empty()) Raise(now, goal);
 }
 
@@ -157,7 +158,8 @@ bool Upgrade::AwaitsView() const {
 
 void Upgrade::ProposeView(Moment now) {
   if (!propose_at_) propose_at_ = now.monotonic + kProposersApart * Rank();
-  if (now.monotonic >= *propose_at_) views_.ProposeFormat(now, gossip_.known());
+  if (now.monotonic >= *propose_at_)
+    views_.ProposeFormat(now, gossip_.known(), gossip_.is_new_system());
 }
 
 void Upgrade::AnswerAll(const api::ClientAnswer& answer) {

@@ -2,7 +2,7 @@
 //
 //     to 3   empty disks        survey: all nodes answer, and nobody runs format 2
 //            disks of format 2  the same; after a wait, most nodes of each region do
-//     to 5   operator           survey: every process runs this release
+//     to 6   operator           survey: every process runs this release
 //            a new system       the same, where the first survey found that nobody had a format
 //
 // A new system with processes of an earlier release takes the newest format that all of them know.
