@@ -9,6 +9,8 @@ namespace {
 constexpr std::size_t kFirstElements = 8;
 constexpr std::size_t kRowsAtOnceMax = 1024;
 constexpr std::size_t kStorageKeyOverhead = 14;
+// A run that has read its bytes may still read so few at once, as in the headers of a large value.
+constexpr std::size_t kBytesOfHeaders = 1024;
 
 // Only the largest value counts, or concurrent writes could put a key beyond all limits.
 std::size_t ValueBytesIn(const crdt::Row& row) {
@@ -85,6 +87,8 @@ bool TransactionRows::Load(ByteView from, ByteView to) {
     run_.usage.has_missed = true;
     return false;
   }
+  const std::size_t bytes_before = run_.usage.bytes_read;
+  const bool is_beyond = run_.usage.HasReadItsBytes();
   if (from.empty()) {
     LoadRow(from);
     knows_value_ = true;
@@ -97,7 +101,8 @@ bool TransactionRows::Load(ByteView from, ByteView to) {
     const std::size_t rows_max = std::clamp(rows_.size(), kFirstElements, kRowsAtOnceMax);
     Cover(Bytes(from), LoadRange(from, to, rows_max));
   }
-  return true;
+  run_.usage.has_missed = is_beyond && run_.usage.bytes_read > bytes_before + kBytesOfHeaders;
+  return !run_.usage.has_missed;
 }
 
 void TransactionRows::Scan(ByteView from, ByteView to, RowVisit visit) {

@@ -21,7 +21,8 @@ struct TransactionUsage {
   static constexpr std::size_t kLookupsPerRowVisited = 8;
 
   bool IsOverworked() const { return work + lookups / kLookupsPerRowVisited > kWorkMax; }
-  bool MayRead() const { return rows_read <= kRowsMax && bytes_read <= limits.word_bytes(); }
+  bool MayRead() const { return rows_read <= kRowsMax && !has_missed; }
+  bool HasReadItsBytes() const { return bytes_read > limits.word_bytes(); }
   bool IsTooLarge() const {
     return IsOverworked() || has_missed || rows_written > kRowsMax ||
            bytes_written > limits.word_bytes();

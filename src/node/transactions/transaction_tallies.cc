@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t kRowsAtHand = 6;
 // A delete looks for counters in a map that is up to so many times as large as a small one.
 constexpr std::size_t kSmallKeysSearched = 8;
+// A key of few rows is large all the same if a run could not read so many like it.
+constexpr std::size_t kSmallKeysInARun = 4;
 constexpr std::size_t kDrawsMax = 1000;
 constexpr std::size_t kDrawsBeforeDoubt = 16;
 
@@ -24,10 +26,15 @@ std::uint64_t PrintOfSummary(const types::Summary& summary) {
 
 bool TransactionTallies::ReadInto(types::Tally& tally, Kind kind, std::size_t rows_max,
                                   bool until_visible) {
+  const std::size_t bytes_max =
+      rows_max == SIZE_MAX ? SIZE_MAX : run_.usage.limits.word_bytes() / kSmallKeysInARun;
+  std::size_t bytes = 0;
   bool is_complete = true;
   rows_.Scan(crdt::FirstOf(kind), crdt::EndOf(kind), [&](ByteView element, const crdt::Row& row) {
     const types::Summary& so_far = tally.summary();
-    is_complete = so_far.rows < rows_max && !(until_visible && so_far.count != 0);
+    for (const crdt::Version& one : row.versions) bytes += one.value ? one.value->size() : 0;
+    is_complete =
+        so_far.rows < rows_max && bytes <= bytes_max && !(until_visible && so_far.count != 0);
     if (is_complete) tally.Add(element, row);
     return is_complete;
   });
@@ -41,7 +48,8 @@ TransactionTallies::Known& TransactionTallies::Open(Kind kind) {
   if (!is_new) return known;
   const auto read = [&](std::size_t rows_max) {
     types::Tally& tally = known.tally.emplace(rows_.ViewOf(kind), kind);
-    if (!ReadInto(tally, kind, rows_max, false)) known.tally.reset();
+    known.is_read = ReadInto(tally, kind, rows_max, false);
+    if (!known.is_read) known.tally.reset();
   };
   read(std::min(kRowsAtHand, SmallRows()));
   if (!known.tally) known.tally = run_.copy.TallyOf(rows_.key(), kind, local::SummaryNeed::kAny);
@@ -391,19 +399,26 @@ void TransactionTallies::Write(ByteView element, crdt::Version version) {
   rows_.Write(element, std::move(version));
 }
 
+bool TransactionTallies::CanReadAll(Kind kind, std::size_t rows_max) {
+  if (Open(kind).is_read) return true;
+  types::Tally read(rows_.ViewOf(kind), kind);
+  return ReadInto(read, kind, rows_max, false);
+}
+
 std::optional<crdt::SeenVector> TransactionTallies::MarkFor(Kind kind) {
   if (!crdt::IsCollection(kind)) return std::nullopt;
   const Known& known = Open(kind);
   const types::Tally* const tally = known.tally ? &*known.tally : Exact(kind);
   if (tally == nullptr) return crdt::SeenVector{};
-  if (tally->summary().rows <= SmallRows()) return std::nullopt;
+  if (tally->summary().rows <= SmallRows() && CanReadAll(kind, SmallRows())) return std::nullopt;
   return tally->DotsIn(run_.copy.SeenFor(rows_.key()));
 }
 
 bool TransactionTallies::IsWorthSearchingForCells(Kind kind) {
   const std::optional<types::Tally>& tally = Open(kind).tally;
   return tally && tally->summary().has_cells &&
-         tally->summary().rows <= kSmallKeysSearched * SmallRows();
+         tally->summary().rows <= kSmallKeysSearched * SmallRows() &&
+         CanReadAll(kind, kSmallKeysSearched * SmallRows());
 }
 
 void TransactionTallies::WriteMark(Kind kind, crdt::Version version) {

@@ -67,6 +67,7 @@ class TransactionTallies {
     std::optional<types::Tally> tally{};
     bool has_written = false;
     bool is_spoiled = false;  // The tally could not follow this run's own writes.
+    bool is_read = false;     // The tally was made from the rows, and not from a summary.
   };
 
   Known& Open(Kind kind);
@@ -75,6 +76,8 @@ class TransactionTallies {
   }
   // Returns whether it has read all rows. It may stop at the first visible one.
   bool ReadInto(types::Tally& tally, Kind kind, std::size_t rows_max, bool until_visible);
+  // Whether the collection's values are small enough for a run to read them all.
+  bool CanReadAll(Kind kind, std::size_t rows_max);
   Glanced Glance(Kind kind);
   types::Extent ExtentOfCounter();
   // Returns the sum of the stored cells, or null.
