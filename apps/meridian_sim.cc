@@ -80,7 +80,6 @@ const std::map<std::string, sim::Plant> kPlants{
     {"forget-goals", sim::Plant::kForgetGoals},
     {"fresh-watermarks", sim::Plant::kFreshWatermarks},
     {"hide-votes", sim::Plant::kHideVotes},
-    {"run-stepwise", sim::Plant::kRunStepwise},
     {"hide-promises", sim::Plant::kHidePromises},
     {"expire-by-copy", sim::Plant::kExpireByCopy},
     {"set-scores", sim::Plant::kSetScores},

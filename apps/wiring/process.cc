@@ -16,6 +16,7 @@
 #include "io/process/signals.h"
 #include "io/security/certificate.h"
 #include "topology/databases.h"
+#include "topology/merged_databases.h"
 #include "topology/size_settings.h"
 #include "topology/topology_text.h"
 #include "wiring/listen_address.h"
@@ -115,7 +116,8 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
                         ring.topology().FindPlacement(space->placement)->evict_above,
                         ring.topology().redis_sharded,
                         ring.topology().Syncs(space->id),
-                        space->read_level == topology::ReadLevel::kOne};
+                        space->read_level == topology::ReadLevel::kOne,
+                        MergeRulesOf(ring.topology(), *space, ring.format())};
   }
   return databases;
 }

@@ -16,6 +16,7 @@ constexpr ByteView kEmptyResult("\0\0", 2);
 constexpr std::size_t kVarintBytesMax = 10;
 constexpr unsigned kResp3Flag = 1;
 constexpr unsigned kPublishFlag = 2;
+constexpr unsigned kNoScriptWritesFlag = 4;  // It needs `merge`, and so format 6.
 
 std::size_t VarintBytesOf(std::uint64_t number) {
   return (static_cast<std::size_t>(std::bit_width(number | 1U)) + 6) / 7;
@@ -43,7 +44,7 @@ std::size_t EncodedBytesOf(const Unit& unit) {
   return bytes;
 }
 
-// The two flags share a byte. The room is encoded last, and only if it is set.
+// The flags share a byte. The room is encoded last, and only if it is set.
 struct SlotProgramReader {
   SlotProgram program;
 
@@ -52,9 +53,10 @@ struct SlotProgramReader {
     std::uint8_t flags = 0;
     Unit& unit = program.unit;
     archive(program.space, flags, unit.watched, unit.digests, unit.commands);
-    codec::Require(flags <= (kResp3Flag | kPublishFlag), "unknown flags");
+    codec::Require(flags <= (kResp3Flag | kPublishFlag | kNoScriptWritesFlag), "unknown flags");
     program.is_resp3 = (flags & kResp3Flag) != 0;
     program.may_publish = (flags & kPublishFlag) != 0;
+    program.forbids_script_writes = (flags & kNoScriptWritesFlag) != 0;
     if (archive.empty()) return;
     archive(program.room);
     codec::Require(program.room != 0, "no limit takes no byte");
@@ -76,8 +78,9 @@ Bytes EncodeSlotProgram(ByteView space, const Program& program, const Unit& unit
   codec::Writer writer(out);
   writer.Varint(space.size());
   writer.Raw(space.data(), space.size());
-  const auto flags = static_cast<std::uint8_t>((program.is_resp3 ? kResp3Flag : 0U) |
-                                               (program.may_use_all ? kPublishFlag : 0U));
+  const auto flags = static_cast<std::uint8_t>(
+      (program.is_resp3 ? kResp3Flag : 0U) | (program.may_use_all ? kPublishFlag : 0U) |
+      (program.forbids_script_writes ? kNoScriptWritesFlag : 0U));
   writer(flags, unit.watched, unit.digests, unit.commands);
   if (room != 0) writer(room);
   return out;

@@ -63,6 +63,9 @@ struct Program {
   // The units may flush only these namespaces, because the audit log has recorded that.
   std::vector<Bytes> audited_flushes{};
 
+  // This is only for merged data, whose sequencer is told of it in a SlotProgram.
+  bool forbids_script_writes = false;
+
   template <class Archive>
   void serialize(Archive& archive) {
     archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor, audited_flushes);
@@ -80,6 +83,7 @@ struct SlotProgram {
   Unit unit{};
   // If the replies have more bytes than this, nothing is done. With 0 there is no such limit.
   std::uint64_t room = 0;
+  bool forbids_script_writes = false;
 };
 
 Bytes EncodeSlotProgram(ByteView space, const Program& program, const Unit& unit,

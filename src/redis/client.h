@@ -15,6 +15,7 @@
 
 #include "api/access.h"
 #include "base/command_limits.h"
+#include "base/merge_rules.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "redis/reply.h"
@@ -41,9 +42,10 @@ struct Database {
   bool is_sharded = false;        // A node lists and counts only the keys of its own slots.
   bool syncs = true;              // Its writes are on disk when they are acknowledged.
   bool reads_nearest = false;     // In a call, this is what holds for its client.
+  MergeRules merge{};
 };
 
-// Why a command is run as separate quorum requests instead of in its partition's order.
+// Why a command is run as several requests, and not as one step in its partition's order.
 enum class Fallback : std::uint8_t { kNoMajority, kTooLarge };
 
 // Whether the client wants its replies (CLIENT REPLY).
@@ -116,6 +118,8 @@ struct Surroundings {
   std::function<CommandLimits()> limits;  // They change with the topology.
   std::function<void(const Client&, std::string_view error)> on_over_limit;
   std::function<void(Fallback)> on_fallback;
+  // Called with the name of each command that runs only because the upgrade is not finalized.
+  std::function<void(std::string_view command)> on_cross_slot_write;
   // Called once for each answered command, except connection commands and those queued by MULTI.
   std::function<void(WallTime now, Duration latency, bool failed)> on_reply;
   Activity* activity = nullptr;            // If this is null, no commands are counted or shown.

@@ -28,7 +28,7 @@ enum class Use : std::uint8_t {
 };
 
 // What routing must know of a command. It reads these, and never a name (scripts/tidy.py).
-using Flags = std::uint32_t;
+using Flags = std::uint64_t;
 enum Flag : Flags {
   kBeforeAuth = 1U << 0,       // A client may send it before it has authenticated.
   kWhileSubscribed = 1U << 1,  // A RESP2 subscriber can tell its reply from a message.
@@ -45,8 +45,8 @@ enum Flag : Flags {
   kShardChannel = 1U << 11,
 
   kUnsequenced = 1U << 12,      // It makes its own steps, or lives outside of transactions.
-  kMayFallBack = 1U << 13,      // Without a majority, its rows may come from quorum requests.
-  kTakesConditions = 1U << 14,  // Options of SET can make it read, and then it cannot fall back.
+  kMayFallBack = 1U << 13,      // Without a majority, this read may use quorum requests.
+  kTakesConditions = 1U << 14,  // Options such as NX can make it promise one winner.
   kSplitsBySlot = 1U << 15,     // It treats each key by itself.
   kRepliesPerKey = 1U << 16,
   kStores = 1U << 17,          // Its first word is a key that gets the result.
@@ -71,6 +71,10 @@ enum Flag : Flags {
   // Its key is followed by items that it treats each by itself. Its arity is that with one item.
   kHasItems = 1U << 30,
   kOptionsBeforeNumber = 1U << 31,  // Its items begin with a number, and options may precede them.
+  kDeletesItems = Flags{1} << 32,   // It deletes each key or field, with its increments.
+  kRemovesRange = Flags{1} << 33,   // Its key is followed by a range of members, which it removes.
+  // It promises one winner, or rewrites a value from what it has read. So does any that stores.
+  kOneWinner = Flags{1} << 34,
 };
 
 // What a command does to its connection's transaction.

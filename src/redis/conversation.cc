@@ -11,6 +11,7 @@
 #include "redis/client_rights.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/jobs/home_steps.h"
+#include "redis/merge_refusals.h"
 #include "redis/server_facts.h"
 #include "redis/text.h"
 
@@ -260,7 +261,7 @@ std::string Conversation::ObjectionTo(const Call& call, const RespParser::Comman
   if (call.command->use != Use::kConnection && call.database.space.empty()) {
     return "ERR the topology has no namespace with policy lww for this database; name one there";
   }
-  return {};
+  return ObjectionOfMerging(*call.command, call.words, call.database);
 }
 
 // No step is made until all that can begin are known, so that one of its slot may still join it.

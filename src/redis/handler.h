@@ -36,7 +36,7 @@ inline constexpr ByteView kSyntax = "ERR syntax error";
 // Several rows of the command table differ from Redis in these ways.
 inline constexpr ByteView kOneWins =
     "one client wins in a region; clients in two regions may both win";
-inline constexpr ByteView kStepByStep = "not atomic across slots or for large keys; see Large keys";
+inline constexpr ByteView kKeysOfOneSlot = "keys of one slot";
 inline constexpr ByteView kCursorOfANode =
     "a cursor works on another node only for clients with write access to all namespaces";
 

@@ -141,14 +141,15 @@ api::Interpreter ProgramInterpreter(CpuClock clock) {
   return [clock](const api::Transact& step, Moment now, types::OrderedSlot& slot) {
     if (slot.home() != nullptr) return RunHomeProgram(step, now, clock, *slot.home());
     if (step.unit != nullptr) {
-      ProgramRun run{slot, now, clock, step.commands->may_use_all};
+      ProgramRun run{slot, now, clock, step.commands->may_use_all,
+                     step.commands->forbids_script_writes};
       return api::ClientAnswer{.result =
                                    RunUnit(*step.unit, step.commands->is_resp3, step.room, run)};
     }
     const std::optional<api::SlotProgram> sent = api::DecodeSlotProgram(step.program);
     if (!sent || sent->space.size() > kSpaceBytesMax)
       return api::ClientAnswer{.result = ProgramResult{}};
-    ProgramRun run{slot, now, clock, sent->may_publish};
+    ProgramRun run{slot, now, clock, sent->may_publish, sent->forbids_script_writes};
     return api::ClientAnswer{.result = RunUnit(sent->unit, sent->is_resp3, sent->room, run)};
   };
 }

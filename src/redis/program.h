@@ -25,6 +25,7 @@ struct ProgramRun {
   Moment now;
   CpuClock cpu_clock = StoppedClock;
   bool may_publish = false;
+  bool forbids_script_writes = false;
 
   ScriptBudget script_budget{.limits = slot.limits()};
   Bytes refusal{};  // If there is one, it says why nothing is written.

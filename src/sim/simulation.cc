@@ -88,9 +88,9 @@ bool HasFeed(std::uint64_t seed, Plant plant) {
 
 bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
-  return plant == Plant::kRunStepwise || plant == Plant::kHidePromises ||
-         plant == Plant::kHideSeen || plant == Plant::kHideReceipts ||
-         plant == Plant::kStaleRankings || plant == Plant::kDenyVotes;
+  return plant == Plant::kHidePromises || plant == Plant::kHideSeen ||
+         plant == Plant::kHideReceipts || plant == Plant::kStaleRankings ||
+         plant == Plant::kDenyVotes;
 }
 
 bool HasSketches(std::uint64_t seed, Plant plant) {

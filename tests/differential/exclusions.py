@@ -34,7 +34,9 @@ def names(step):
 
 
 def command_needs_one_slot(step):
-    return any(command.name in ("MSETNX", "RENAMENX", "SMOVE", "ZMPOP")
+    writers = ("MSETNX", "RENAME", "RENAMENX", "COPY", "SMOVE", "ZMPOP", "BITOP", "PFMERGE",
+               "GEORADIUS", "GEORADIUSBYMEMBER")
+    return any((command.name in writers or command.name.endswith("STORE"))
                and len(slots(command.keys)) > 1 for command in step.commands)
 
 
@@ -131,7 +133,7 @@ def scan_among_others(step):
 
 
 WITHOUT_A_HOME = {
-    command_needs_one_slot: 'Commands: MSETNX, RENAMENX, SMOVE and ZMPOP take "keys of one slot".',
+    command_needs_one_slot: 'Commands: renames, copies, stores and their like take "keys of one slot".',
     script_leaves_its_slot: 'Scripts: "A script that uses another slot ... is aborted".',
     watch_leaves_its_slot: 'Transactions: with WATCH, a cross-slot MULTI "fails with CROSSSLOT".',
     listing_in_transaction: 'Transactions: "Commands without keys ... run after it", and a script '

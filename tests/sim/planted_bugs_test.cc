@@ -231,10 +231,6 @@ TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
   ExpectFound(Plant::kHideVotes, "unordered: ", 594);
 }
 
-TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
-  ExpectFound(Plant::kRunStepwise, kNotLinearizable, 2);
-}
-
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
   ExpectFound(Plant::kHideSeen, kNotLinearizable, 8, 3);
 }

@@ -5,6 +5,8 @@
 #include <memory>
 
 #include "base/format.h"
+#include "cli/admin/consent.h"
+#include "cli/admin/upgrade_risks.h"
 #include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
@@ -231,8 +233,17 @@ int FinalizeWhatIsNotFinal(const topology::Topology& topology) {
   return kExitOk;
 }
 
-int FinalizeUpgrade(const topology::Topology& file) {
+// Nothing is asked if finalizing would be refused, or has been done.
+std::vector<std::string> RisksIfReady(const topology::Topology& topology) {
+  const std::vector<ProcessRelease> processes = AskReleases(topology, false);
+  const bool is_ready =
+      WhatIsBehind(processes, false).empty() && std::ranges::none_of(processes, KnowsNewestFormat);
+  return is_ready ? RisksOfFinalizing(topology) : std::vector<std::string>();
+}
+
+int FinalizeUpgrade(const topology::Topology& file, bool yes) {
   const topology::Topology topology = TopologyInForce(file);
+  if (const auto refused = RefusalFor(RisksIfReady(topology), yes)) return *refused;
   if (const int code = FinalizeWhatIsNotFinal(topology); code != kExitOk) return code;
   if (const std::string behind = AwaitNewestFormat(topology); !behind.empty()) {
     return Complain("the upgrade is finalized; " + behind), kExitNo;
@@ -264,15 +275,19 @@ void AddUpgradeCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
         file ? Show([&] { return UpgradeView(*file); }, *options, common.color) : kExitUsage;
   });
   CLI::App* finalize = upgrade->add_subcommand("finalize", "Raise the format version permanently");
+  const auto yes = std::make_shared<bool>();
+  finalize->add_flag("--yes", *yes, kYesHelp);
   finalize->footer(
       "Every process must be up and run this release, except in regions that are away.\n"
       "Afterwards no process can go back to an older format. The command can be repeated.\n"
+      "It asks first if Redis databases have no home, and names the commands that they will "
+      "refuse.\n"
       "Exit status: 0 all those processes have the new format, 1 refused or some lack it so far,\n"
-      "4 no node answers, 5 it is not known whether it was finalized.\n"
+      "2 --yes is needed, 4 no node answers, 5 it is not known whether it was finalized.\n"
       "Example:\n  meridian upgrade finalize");
-  finalize->callback([&common, &exit_code] {
+  finalize->callback([&common, &exit_code, yes] {
     const auto file = TopologyOrComplain(common);
-    exit_code = file ? FinalizeUpgrade(*file) : kExitUsage;
+    exit_code = file ? FinalizeUpgrade(*file, *yes) : kExitUsage;
   });
 }
 

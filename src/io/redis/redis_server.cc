@@ -124,6 +124,10 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
     const bool is_large = why == meridian::redis::Fallback::kTooLarge;
     ++(is_large ? shared.large_fallbacks_total : shared.fallbacks_total);
   };
+  around.on_cross_slot_write = [&shared](std::string_view command) {
+    const std::scoped_lock lock(shared.cross_slot_mutex);
+    ++shared.cross_slot_writes[std::string(command)];
+  };
   AddSteering(shared, around);
   if (!shared.security) return around;
   around.check = shared.security->check;
@@ -280,7 +284,7 @@ void RedisServer::AddMetrics(api::MetricSet& set) const {
   add(MetricKind::kCounter, "meridian_redis_commands_total", "Redis commands read.",
       shared_->commands_total);
   add(MetricKind::kCounter, "meridian_redis_fallbacks_total",
-      "Reads and plain SETs that left the order because their sequencer had no majority.",
+      "Reads that left the order because their sequencer had no majority.",
       shared_->fallbacks_total);
   add(MetricKind::kCounter, "meridian_redis_large_fallbacks_total",
       "Commands that were too large for one atomic transaction, and ran in parts.",
@@ -291,6 +295,14 @@ void RedisServer::AddMetrics(api::MetricSet& set) const {
   add(MetricKind::kCounter, "meridian_redis_refused_total",
       "Connections of Redis clients refused or closed because a limit was reached.",
       shared_->refused_total);
+  const std::scoped_lock lock(shared_->cross_slot_mutex);
+  for (const auto& [command, count] : shared_->cross_slot_writes) {
+    set.metrics.push_back({MetricKind::kCounter,
+                           "meridian_redis_cross_slot_writes_total",
+                           "Commands that will be refused once the upgrade is finalized.",
+                           {{"command", command}},
+                           count});
+  }
 }
 
 }  // namespace meridian::io::redis

@@ -13,7 +13,9 @@
 #include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <deque>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -119,6 +121,8 @@ struct RedisShared {
   std::atomic<std::int64_t> large_fallbacks_total = 0;  // for the size of a key or a command
   std::atomic<std::int64_t> refused_total = 0;          // connections over the limits
   std::atomic<std::int64_t> over_limit_total = 0;       // commands
+  std::mutex cross_slot_mutex;
+  std::map<std::string, std::int64_t> cross_slot_writes;  // These are counted by command.
 };
 
 // What the sessions of one connection loop share.

@@ -259,17 +259,17 @@ constexpr RedisCommand kBitmapCommands[] = {
      "Counts the bits of a string that are 1.", "", kMayFallBack},
     {"bitfield", -2, Use::kWrites, 1, 1, 1, UseBitFields<true>, "bitmap",
      "Reads, sets and increments integers of any width within a string.", kLastBitmapStays,
-     kOneStep},
+     kOneWinner | kOneStep},
     {"bitfield_ro", -2, Use::kReads, 1, 1, 1, UseBitFields<false>, "bitmap",
      "Reads integers of any width within a string.", "", kMayFallBack},
     {"bitop", -4, Use::kWrites, 2, -1, 1, CombineBitmaps, "bitmap",
-     "Combines strings bit by bit, and stores the result.", kStepByStep},
+     "Combines strings bit by bit, and stores the result.", kKeysOfOneSlot, kOneWinner},
     {"bitpos", -3, Use::kReads, 1, 1, 1, FindFirstBit, "bitmap",
      "Finds the first 0 or 1 in a string.", "", kMayFallBack},
     {"getbit", 3, Use::kReads, 1, 1, 1, GetBit, "bitmap", "Returns one bit of a string.", "",
      kMayFallBack},
     {"setbit", 4, Use::kWrites, 1, 1, 1, SetBit, "bitmap", "Sets one bit of a string.",
-     kLastBitmapStays, kOneStep},
+     kLastBitmapStays, kOneWinner | kOneStep},
 };
 
 }  // namespace

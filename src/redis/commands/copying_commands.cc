@@ -1,5 +1,4 @@
-// COPY, MOVE, RENAME and SMOVE. The source is deleted last, so a failure on the way loses nothing
-// of it.
+// COPY, MOVE, RENAME and SMOVE.
 
 #include "redis/command_table.h"
 #include "types/home/home_slot.h"
@@ -106,15 +105,15 @@ void MoveMember(Words words, Slot& slot, Reply& reply) {
 
 constexpr RedisCommand kCopyingCommands[] = {
     {"copy", -3, Use::kWrites, 1, 2, 1, Duplicate, "generic",
-     "Copies the value of a key to a new key.", kStepByStep},
+     "Copies the value of a key to a new key.", kKeysOfOneSlot, kOneWinner},
     {"move", 3, Use::kWrites, 1, 1, 1, MoveToDatabase, "generic",
      "Moves a key to another database.", "within one home", kNeedsHome},
     {"rename", 3, Use::kWrites, 1, 2, 1, Rename<true>, "generic",
-     "Renames a key and overwrites the destination.", kStepByStep},
+     "Renames a key and overwrites the destination.", kKeysOfOneSlot, kOneWinner},
     {"renamenx", 3, Use::kWrites, 1, 2, 1, Rename<false>, "generic",
-     "Renames a key only when the target doesn't exist.", "keys of one slot", kOneStep},
+     "Renames a key only when the target doesn't exist.", kKeysOfOneSlot, kOneWinner | kOneStep},
     {"smove", 4, Use::kWrites, 1, 2, 1, MoveMember, "set",
-     "Moves a member from one set to another.", "keys of one slot", kOneStep},
+     "Moves a member from one set to another.", kKeysOfOneSlot, kOneWinner | kOneStep},
 };
 
 }  // namespace

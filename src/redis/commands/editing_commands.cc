@@ -99,15 +99,15 @@ constexpr ByteView kLastEditStays = "atomic in a region; across regions the last
 
 constexpr RedisCommand kEditingCommands[] = {
     {"append", 3, Use::kWrites, 1, 1, 1, AppendText, "string",
-     "Appends a string to the value of a key.", kLastEditStays, kOneStep},
+     "Appends a string to the value of a key.", kLastEditStays, kOneWinner | kOneStep},
     {"hincrbyfloat", 4, Use::kWrites, 1, 1, 1, AddFloatToField, "hash",
      "Increments the floating point value of a field.", kLastEditStays, kOneStep},
     {"hsetnx", 4, Use::kWrites, 1, 1, 1, SetFieldIfAbsent, "hash",
-     "Sets a field only when it doesn't exist.", kOneWins, kOneStep},
+     "Sets a field only when it doesn't exist.", kOneWins, kOneWinner | kOneStep},
     {"incrbyfloat", 3, Use::kWrites, 1, 1, 1, AddFloatToString, "string",
      "Increments the floating point value of a key.", kLastEditStays, kOneStep},
     {"setrange", 4, Use::kWrites, 1, 1, 1, SetRange, "string",
-     "Overwrites a part of a string value.", kLastEditStays, kOneStep},
+     "Overwrites a part of a string value.", kLastEditStays, kOneWinner | kOneStep},
 };
 
 }  // namespace

@@ -80,18 +80,19 @@ constexpr ByteView kLongerTtlWins = "if regions set it concurrently, the latest 
 // An instant is exact only by the clock of the node that writes it, so it takes one step.
 constexpr RedisCommand kExpiryCommands[] = {
     {"expire", -3, Use::kWrites, 1, 1, 1, ExpireKey<ExpiryUnit::kSeconds>, "generic",
-     "Sets the expiration time of a key in seconds.", kLongerTtlWins},
+     "Sets the expiration time of a key in seconds.", kLongerTtlWins, kTakesConditions},
     {"expireat", -3, Use::kWrites, 1, 1, 1, ExpireKey<ExpiryUnit::kUnixSeconds>, "generic",
-     "Sets the expiration time of a key to a Unix timestamp.", kLongerTtlWins, kOneStep},
+     "Sets the expiration time of a key to a Unix timestamp.", kLongerTtlWins,
+     kTakesConditions | kOneStep},
     {"getex", -2, Use::kWrites, 1, 1, 1, GetAndExpire, "string",
      "Returns the string value of a key after setting its expiration time.", kLongerTtlWins},
     {"persist", 2, Use::kWrites, 1, 1, 1, KeepForGood, "generic",
      "Removes the expiration time of a key.", ""},
     {"pexpire", -3, Use::kWrites, 1, 1, 1, ExpireKey<ExpiryUnit::kMilliseconds>, "generic",
-     "Sets the expiration time of a key in milliseconds.", kLongerTtlWins},
+     "Sets the expiration time of a key in milliseconds.", kLongerTtlWins, kTakesConditions},
     {"pexpireat", -3, Use::kWrites, 1, 1, 1, ExpireKey<ExpiryUnit::kUnixMilliseconds>, "generic",
      "Sets the expiration time of a key to a Unix milliseconds timestamp.", kLongerTtlWins,
-     kOneStep},
+     kTakesConditions | kOneStep},
 };
 
 }  // namespace

@@ -123,7 +123,7 @@ constexpr ByteView kGeoStore = "as GEOSEARCH, and with STORE as GEOSEARCHSTORE";
 constexpr RedisCommand kGeoCommands[] = {
     {"geoadd", -5, Use::kWrites, 1, 1, 1, AddPositions, "geo",
      "Adds members, or sets their positions.", "across regions a member's last position wins",
-     kHasItems | kOptionsBeforeNumber},
+     kTakesConditions | kHasItems | kOptionsBeforeNumber},
     {"geodist", -4, Use::kReads, 1, 1, 1, ShowDistance, "geo",
      "Returns the distance between two members.", "", kMayFallBack},
     {"geohash", -2, Use::kReads, 1, 1, 1, ShowPositions<true>, "geo",
@@ -141,7 +141,7 @@ constexpr RedisCommand kGeoCommands[] = {
     {"geosearch", -7, Use::kReads, 1, 1, 1, SearchArea<GeoAreaBy::kOptions, false>, "geo",
      "Returns the members within a circle or a box.", kOwnGeoOrder},
     {"geosearchstore", -8, Use::kWrites, 1, 2, 1, SearchArea<GeoAreaBy::kOptions, true>, "geo",
-     "Stores the members within a circle or a box.", kStepByStep, kStores},
+     "Stores the members within a circle or a box.", kKeysOfOneSlot, kStores},
 };
 
 }  // namespace

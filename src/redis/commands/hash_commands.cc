@@ -82,7 +82,8 @@ constexpr ByteView kFieldByField =
 
 constexpr RedisCommand kHashCommands[] = {
     {"hdel", -3, Use::kWrites, 1, 1, 1, RemoveEntries<Shape::kHash>, "hash",
-     "Deletes one or more fields.", "a concurrent write in another region survives", kHasItems},
+     "Deletes one or more fields.", "a concurrent write in another region survives",
+     kDeletesItems | kHasItems},
     {"hexists", 3, Use::kReads, 1, 1, 1, HasEntry<Shape::kHash>, "hash",
      "Determines whether a field exists.", "", kMayFallBack},
     {"hget", 3, Use::kReads, 1, 1, 1, GetField, "hash", "Returns the value of a field.", "",

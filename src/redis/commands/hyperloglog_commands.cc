@@ -46,7 +46,7 @@ constexpr RedisCommand kHyperLogLogCommands[] = {
     {"pfcount", -2, Use::kReads, 1, -1, 1, CountSketches, "hyperloglog",
      "Estimates the number of distinct elements.", "it never writes", kMayFallBack},
     {"pfmerge", -2, Use::kWrites, 1, -1, 1, MergeSketches, "hyperloglog",
-     "Merges HyperLogLogs into the first.", kUnionOfRegions},
+     "Merges HyperLogLogs into the first.", kKeysOfOneSlot},
 };
 
 }  // namespace

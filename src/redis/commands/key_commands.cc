@@ -104,7 +104,7 @@ constexpr RedisCommand kKeyCommands[] = {
      "see Listing and counting keys",
      kCoversOwnSlots},
     {"del", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
-     kObserved, kSplitsBySlot},
+     kObserved, kDeletesItems | kSplitsBySlot},
     {"exists", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",
      "Determines whether one or more keys exist.", "", kMayFallBack | kSplitsBySlot},
     {"expiretime", 2, Use::kReads, 1, 1, 1, TimeOfEnd<1000>, "generic",
@@ -155,7 +155,7 @@ constexpr RedisCommand kKeyCommands[] = {
      "a key created concurrently with two types keeps both, and reports the later one",
      kMayFallBack},
     {"unlink", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
-     kObserved, kSplitsBySlot},
+     kObserved, kDeletesItems | kSplitsBySlot},
 };
 
 }  // namespace

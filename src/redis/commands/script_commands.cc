@@ -7,6 +7,7 @@
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
 #include "redis/lua/lua_script.h"
+#include "redis/merge_refusals.h"
 #include "redis/resp_parser.h"
 #include "redis/script_cache.h"
 #include "redis/text.h"
@@ -71,6 +72,8 @@ class ScriptCalls {
     const bool flushes = is_in_home && command->Has(kDeletesAllKeys);
     if ((command->use == Use::kWrites || flushes) && !may_write_)
       return ErrorReply("ERR Write commands are not allowed from read-only scripts.");
+    if (command->use == Use::kWrites && run_->forbids_script_writes)
+      return RefuseForGood(StrictMergeError("a script that writes"));
     if (command->Has(kPublishes)) return Publish(*command, words);
     if (command->Has(kNeedsHome) && !is_in_home) return Refuse(NeedsHomeError(*command));
     if (!MayRunInside(*command, is_in_home)) return Refuse(kNotInScripts);
@@ -99,6 +102,12 @@ class ScriptCalls {
     Bytes reply = ErrorReply(why);
     refusal_ = reply.substr(1, reply.size() - ByteView("-\r\n").size());
     return reply;
+  }
+
+  // A script that caught this error might go on as if it had written.
+  Bytes RefuseForGood(const Bytes& why) {
+    if (run_->refusal.empty()) run_->refusal = why + "; nothing was written";
+    return ErrorReply(why);
   }
 
   // The message leaves after the commit, so its receivers cannot be counted. Scripts stop

@@ -59,17 +59,17 @@ constexpr RedisCommand kSetAlgebraCommands[] = {
     {"sdiff", -2, Use::kReads, 1, -1, 1, ShowCombined<SetOperation::kDifference>, "set",
      "Returns the difference of sets.", kReadsWhole, kMayFallBack},
     {"sdiffstore", -3, Use::kWrites, 1, -1, 1, StoreCombined<SetOperation::kDifference>, "set",
-     "Stores the difference of sets.", kStepByStep, kStores},
+     "Stores the difference of sets.", kKeysOfOneSlot, kStores},
     {"sinter", -2, Use::kReads, 1, -1, 1, ShowCombined<SetOperation::kIntersection>, "set",
      "Returns the intersection of sets.", kReadsWhole, kMayFallBack},
     {"sintercard", -3, Use::kReads, 2, 0, 1, CountCommon, "set",
      "Returns the size of the intersection of sets.", kReadsWhole, kMayFallBack},
     {"sinterstore", -3, Use::kWrites, 1, -1, 1, StoreCombined<SetOperation::kIntersection>, "set",
-     "Stores the intersection of sets.", kStepByStep, kStores},
+     "Stores the intersection of sets.", kKeysOfOneSlot, kStores},
     {"sunion", -2, Use::kReads, 1, -1, 1, ShowCombined<SetOperation::kUnion>, "set",
      "Returns the union of sets.", kReadsWhole, kMayFallBack},
     {"sunionstore", -3, Use::kWrites, 1, -1, 1, StoreCombined<SetOperation::kUnion>, "set",
-     "Stores the union of sets.", kStepByStep, kStores},
+     "Stores the union of sets.", kKeysOfOneSlot, kStores},
 };
 
 }  // namespace

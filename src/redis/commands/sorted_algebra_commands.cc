@@ -180,7 +180,7 @@ constexpr RedisCommand Combining(ByteView name, ByteView summary) {
           CombineScored<kOperation, kYield>,
           "sorted-set",
           summary,
-          stores ? kStepByStep : "reads each set whole, up to 64 MiB",
+          stores ? kKeysOfOneSlot : "reads each set whole, up to 64 MiB",
           stores ? kStores : Flags{}};
 }
 

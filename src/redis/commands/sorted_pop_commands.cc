@@ -106,11 +106,11 @@ constexpr RedisCommand kSortedPopCommands[] = {
      "Pops the lowest member, and waits if there is none.", "", kBlockingPop},
     {"zmpop", -4, Use::kWrites, 2, 0, 1, PopFromAnySet<false>, "sorted-set",
      "Pops members from the first sorted set that has any.", "as ZPOPMIN, for keys of one slot",
-     kOneStep | kPops},
+     kOneWinner | kOneStep | kPops},
     {"zpopmax", -2, Use::kWrites, 1, 1, 1, PopScored<true>, "sorted-set",
-     "Pops the highest members.", kPopLimit, kOneStep | kPops},
+     "Pops the highest members.", kPopLimit, kOneWinner | kOneStep | kPops},
     {"zpopmin", -2, Use::kWrites, 1, 1, 1, PopScored<false>, "sorted-set",
-     "Pops the lowest members.", kPopLimit, kOneStep | kPops},
+     "Pops the lowest members.", kPopLimit, kOneWinner | kOneStep | kPops},
 };
 
 }  // namespace

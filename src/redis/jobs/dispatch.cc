@@ -8,7 +8,6 @@
 #include "api/loading.h"
 #include "api/perhaps_done.h"
 #include "api/room_refusal.h"
-#include "api/starting.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/cluster_commands.h"
@@ -29,20 +28,20 @@ bool IsForSequencer(const Call& call) {
   return has_keys && !command.Has(kUnsequenced);
 }
 
-bool HasCondition(const Call& call) {
-  if (!call.command->Has(kTakesConditions)) return false;
-  return std::any_of(call.words.begin() + 3, call.words.end(), [](const Bytes& word) {
-    return IsWord(word, "nx") || IsWord(word, "xx") || IsWord(word, "get") ||
-           IsWord(word, "keepttl");
-  });
+bool MustBeAtomic(const Call& call) {
+  return call.command->Has(kOneStep);
 }
 
-bool MustBeAtomic(const Call& call) {
-  return call.command->Has(kOneStep) || HasCondition(call);
+// GEORADIUS counts as a write, even if it stores nothing.
+bool OnlyReads(const Call& call) {
+  return call.command->use == Use::kReads ||
+         (call.command->Has(kStoresByOption) &&
+          KeyPlacesOf(*call.command, call.words).of_option == 0);
 }
 
 bool WorksWithoutMajority(const Call& call) {
-  return !call.database.is_linearizable && call.command->Has(kMayFallBack) && !HasCondition(call);
+  return call.command->Has(kMayFallBack) && !call.database.is_linearizable &&
+         !call.database.merge.is_strict;
 }
 
 bool LacksMajority(const api::ClientAnswer& answer) {
@@ -52,11 +51,7 @@ bool LacksMajority(const api::ClientAnswer& answer) {
 std::optional<Fallback> FallbackAfter(const Call& call, const api::ClientAnswer& failure) {
   if (failure.maybe || call.database.is_linearizable || api::IsLoading(failure))
     return std::nullopt;
-  if (MustBeAtomic(call)) return std::nullopt;
-  // A starting node would refuse only some parts of a write, whose outcome would then be unknown.
-  if (api::IsStarting(failure) && call.command->use == Use::kWrites) return std::nullopt;
-  // So would a low disk: it would delete what a SET replaces, and then refuse the value.
-  if (api::IsRefusalOfValues(failure)) return std::nullopt;
+  if (MustBeAtomic(call) || api::IsRefusalOfValues(failure)) return std::nullopt;
   if (failure.status == api::Status::kTooLarge) return Fallback::kTooLarge;
   if (LacksMajority(failure) && WorksWithoutMajority(call)) return Fallback::kNoMajority;
   // No new sequencer is about to come, so even a ranking is worth reading whole.
@@ -107,6 +102,17 @@ std::int64_t IntegerOfReply(ByteView reply) {
   return reply.starts_with(':') ? IntegerIn(reply.substr(1, reply.size() - 3)).value_or(0) : 0;
 }
 
+// Returns false, and does nothing, if the write cannot be divided. Slices of several values could
+// be seen apart, whereas a delete promises nothing about its keys together.
+bool DivideWrite(Call& call, std::int64_t count = 0) {
+  const RedisCommand& command = *call.command;
+  if (command.Has(kDeletesItems) || KeysOf(command, call.words).size() == 1)
+    return RunInSlices(call, count);
+  if (!MaySpanSlots(call)) return false;
+  if (!RunInSlices(call, count)) RunWithoutStep(call, command.run.handle);
+  return true;
+}
+
 void SendStep(Call& call);
 
 // A command that failed has written nothing. If all of a shared step did, one may have spoiled it
@@ -133,11 +139,12 @@ void OnStep(Call& call, std::size_t followers) {
   if (followers != 0 && !hits_all) return SendStep(call);
   const std::optional<Fallback> fallback = FallbackAfter(call, answer);
   if (!fallback) return call.FailWith(answer);
+  if (!OnlyReads(call)) {
+    if (!DivideWrite(call)) return call.FailWith(answer);
+  } else if (*fallback != Fallback::kTooLarge || !IsTooLongForParts(call) || !RunInSlices(call)) {
+    RunWithoutStep(call, call.command->run.handle);
+  }
   CountFallback(call, *fallback);
-  if (*fallback == Fallback::kTooLarge && IsTooLongForParts(call) && RunInSlices(call)) return;
-  // Without a sequencer only plain SETs write, and each of those waits for its own write.
-  const Handler handler = call.command->run.handle;
-  *fallback == Fallback::kNoMajority ? RunInParts(call, handler) : RunWithoutStep(call, handler);
 }
 
 void SendStep(Call& call) {
@@ -212,32 +219,24 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     call.takes_failures = false;
     std::vector<Bytes> rest = {call.words[0]};
     std::optional<Fallback> fallback;
+    api::ClientAnswer refusal;
     for (std::size_t i = 0; i < parts_.size(); ++i) {
       const std::optional<api::ClientAnswer> failure = Take(parts_[i], std::move(call.answers[i]));
       if (!failure) continue;
       fallback = FallbackAfter(call, *failure);
       if (!fallback) return call.FailWith(*failure);
+      refusal = *failure;
       for (const std::size_t place : parts_[i]) AppendKey(call, place, rest);
     }
     if (!fallback) return ReplyTo(call);
-    CountFallback(call, *fallback);
-    FallBack(call, std::move(rest));
-  }
-
-  // What was written is not written again. A read begins anew.
-  void FallBack(Call& call, std::vector<Bytes> rest) const {
-    const Handler handler = call.command->run.handle;
-    if (call.command->use == Use::kReads) return RunInParts(call, handler);
-    if (TakesValues()) {
+    // A read begins anew. What was written is not written again.
+    if (call.command->use == Use::kReads) {
+      RunInParts(call, call.command->run.handle);
+    } else {
       call.words = std::move(rest);
-      return RunInParts(call, handler);
+      if (!DivideWrite(call, count_)) return call.FailWith(refusal);
     }
-    RunWithoutStep(
-        call, [handler, rest = std::move(rest), count = count_](Words, Slot& slot, Reply& reply) {
-          Reply more;
-          handler(rest, slot, more);
-          reply.Integer(count + IntegerOfReply(more.bytes()));
-        });
+    CountFallback(call, *fallback);
   }
 
   void ReplyTo(Call& call) {
@@ -292,7 +291,8 @@ void Dispatch(Call& call) {
   }
   if (call.command->Has(kSplitsBySlot)) return std::make_shared<SplitCommand>(call)->Send(call);
   if (call.database.is_linearizable) return call.Fail(kCrossSlot);
-  MustBeAtomic(call) ? RefuseInParts(call, kCrossSlot) : RunWithoutStep(call, run.handle);
+  const bool runs = !MustBeAtomic(call) && (call.command->use == Use::kReads || MaySpanSlots(call));
+  runs ? RunWithoutStep(call, run.handle) : RefuseInParts(call, kCrossSlot);
 }
 
 }  // namespace meridian::redis

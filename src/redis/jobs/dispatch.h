@@ -5,10 +5,12 @@
 //     SET {u}a 1, GET {u}b     one step, if they are in one pipeline
 //     DEL a b                  a step for each slot, side by side
 //     SUNION a b               in parts, on rows from quorum requests
+//     RENAME a b               refused, unless both keys have one slot
 //
-// Where nothing was written, a command may fall back to quorum requests: if it is too large for one
-// step, or if it is a read or a plain SET and the sequencer has no majority. In a linearizable
-// namespace it is refused instead. A home runs every command whole (redis/jobs/home_steps.h).
+// A write never leaves the order. If it is too large for one step, it runs in slices or is refused.
+// A read may fall back to quorum requests: if it is too large for one step, or under `merge: loose`
+// if the sequencer has no majority. A linearizable namespace refuses all of that. A home runs every
+// command whole (redis/jobs/home_steps.h).
 
 #pragma once
 

@@ -13,7 +13,7 @@
 #include "redis/command_table.h"
 #include "redis/jobs/global_wait.h"
 #include "redis/jobs/home_steps.h"
-#include "redis/jobs/in_parts.h"
+#include "redis/jobs/in_slices.h"
 #include "redis/program.h"
 #include "redis/text.h"
 #include "types/home/home_slot.h"
@@ -52,14 +52,12 @@ void GoOnFlushing(Call& call, FlushPlace place) {
 // Such a key is a counter with very many ids.
 void DeleteInParts(Call& call, FlushPlace place, std::vector<Bytes> words) {
   if (call.around->on_fallback) call.around->on_fallback(Fallback::kTooLarge);
-  call.database = place.left.back();
-  RunInParts(call, [words = std::move(words)](Words, Slot& slot, Reply&) {
-    Reply count;
-    FindCommand(words[0])->run.handle(words, slot, count);
-  });
-  RunAtEnd(call, [place = std::move(place)](Call& ended) {
-    if (ended.reply.bytes().empty()) GoOnFlushing(ended, place);
-  });
+  api::Clear increments = IncrementsOfString(place.left.back(), words[1]);
+  DeleteIncrements(call, std::move(increments),
+                   [place = std::move(place), words = std::move(words)](Call& cleared) {
+                     cleared.Ask({TransactOf(place.left.back().space, {.commands = {words}})},
+                                 [place](Call& deleted) { GoOnFlushing(deleted, place); });
+                   });
 }
 
 void OnDeleted(Call& call, FlushPlace place, const Deletes& deletes) {

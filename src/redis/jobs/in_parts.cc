@@ -6,6 +6,7 @@
 
 #include "redis/command_table.h"
 #include "redis/jobs/quorum_slot.h"
+#include "redis/jobs/steps.h"
 
 namespace meridian::redis {
 namespace {
@@ -23,7 +24,6 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
     if (run_->failure) return call.FailWith(*run_->failure);
     if (!run_->wholes.empty()) return AskPage(call, 0);
     call.reply = std::move(reply);
-    rounds_ = run_->writes.Take();
     Write(call);
   }
 
@@ -86,20 +86,20 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
     reads_on ? AskPage(call, place + 1) : Run(call);
   }
 
-  // A TTL is shortened by the time that the rounds before it have taken.
+  // One write follows the other, so a failure leaves a prefix of what the command meant to do.
   void Write(Call& call) {
-    while (!rounds_.empty() && rounds_.front().requests.empty()) rounds_.pop_front();
-    if (rounds_.empty()) return;
-    for (api::Command& request : rounds_.front().requests) {
-      auto* const write = std::get_if<api::WriteCommand>(&std::get<api::KeyCommand>(request));
-      const auto shorten = [&](std::uint64_t& ttl_ms) {
-        ttl_ms = TtlMsLeft(ttl_ms, run_->now_ms, EpochMilliseconds(call.now.wall));
-      };
-      if (auto* const expire = std::get_if<api::Expire>(write)) shorten(expire->expires_in_ms);
-      if (auto* const put = std::get_if<api::Put>(write)) shorten(put->expires_in_ms);
-    }
-    call.Ask(std::move(rounds_.front().requests), [self = shared_from_this()](Call& written) {
-      self->rounds_.front() = self->rounds_.front().Rest(written.answers);
+    if (run_->writes.empty()) return;
+    PlannedWrite write = std::move(run_->writes.front());
+    run_->writes.pop_front();
+    const bool is_step = !write.request;
+    if (is_step) write.request = TransactOf(call, std::move(write.step));
+    call.Ask({*std::move(write.request)}, [self = shared_from_this(), is_step](Call& written) {
+      const ProgramResult result = is_step ? ResultIn(written.answers[0]) : ProgramResult{};
+      for (const Bytes& reply : result.replies) {
+        if (!reply.starts_with('-')) continue;
+        return written.FailWith(
+            {.status = api::Status::kBadRequest, .message = reply.substr(1, reply.find('\r') - 1)});
+      }
       self->Write(written);
     });
   }
@@ -108,7 +108,6 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
   QuorumSlot slot_;
   QuorumRun* run_ = nullptr;
   std::size_t bytes_read_ = 0;
-  std::deque<WriteRound> rounds_;
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
 // Runs a handler at the client's node, with rows from quorum requests (redis/jobs/quorum_slot.h).
-// That is how a command goes on without a majority, beyond the limits of a step, or across slots.
+// That is how a read goes on without a majority, beyond the limits of a step, or across slots.
 
 #pragma once
 
@@ -17,7 +17,7 @@ void RunInParts(Call& call, PartsHandler handler);
 // the call without it.
 void RunAtEnd(Call& call, Call::Then last);
 
-// This is for a command that must be atomic, and cannot be. It gets its handler's error if its
+// This is for a command that must be one step, and cannot be. It gets its handler's error if its
 // words are wrong, and otherwise this one.
 void RefuseInParts(Call& call, ByteView error);
 

@@ -1,17 +1,27 @@
-// Runs a command with very many arguments as several shorter ones, each in a step of its own.
+// Runs a command that is too large for one step as several shorter ones, each in a step of its own.
 //
-//     SADD s a b c d   ──>   SADD s a b, and then SADD s c d        the replies are added up
+//     SADD s a b c d          ──>   SADD s a b, and then SADD s c d      the replies are added up
+//     ZREMRANGEBYRANK z 0 -1  ──>   the first 2,000 of the range, until none is left
 //
-// Like a command that runs in parts, it is not atomic. But only one slice is in memory at a time.
+// Others can see the command half done. But each slice decides and writes in the order of its key,
+// so no write that comes between two of them is lost.
 
 #pragma once
+
+#include <cstdint>
 
 #include "redis/call.h"
 
 namespace meridian::redis {
 
-// Returns false, and does nothing, unless the command treats each of its items by itself. Requires
-// that all its keys are of one slot.
-bool RunInSlices(Call& call);
+// Returns false, and does nothing, unless the command removes a range, or treats each of its items
+// by itself. Keys of one slot must be neighbours. `count` is added to a reply that is a number.
+bool RunInSlices(Call& call, std::int64_t count = 0);
+
+// Deletes the increments of a counter or a field page by page, and then goes on. A step
+// cannot do that if very many of them have ids. A request that fails ends the call.
+void DeleteIncrements(Call& call, api::Clear first_page, Call::Then then);
+// Returns the first page of that for the counter of a string.
+api::Clear IncrementsOfString(const Database& database, Bytes key);
 
 }  // namespace meridian::redis

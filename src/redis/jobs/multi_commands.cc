@@ -1,7 +1,7 @@
 // WATCH and EXEC. What is queued for keys of one slot is one ordered step, and commands without
-// keys follow it. For several slots, each slot's commands are a step, and the steps run side by
-// side as those of a pipeline do. Any other command waits for the steps before it. In a home, all
-// commands on keys are one step.
+// keys follow it. For several slots, which need `merge: loose`, each slot's commands are a step,
+// and the steps run side by side as those of a pipeline do. Any other command waits for the steps
+// before it. In a home, all commands on keys are one step.
 
 #include "redis/jobs/multi_commands.h"
 
@@ -196,7 +196,10 @@ void Execute(Call& call) {
   const auto execution = std::make_shared<Execution>(call);
   if (IsOneSlot(call.queued->Keys())) return execution->RunAsOne(call, watching);
   const bool is_cluster = call.around->is_cluster && call.around->is_cluster();
-  is_cluster || !watching.watched.empty() ? call.Fail(kCrossSlot) : execution->GoOn(call);
+  const Database& database = call.database;
+  const bool needs_one_slot = is_cluster || !watching.watched.empty() || database.merge.is_strict ||
+                              (database.is_linearizable && !MaySpanSlots(call));
+  needs_one_slot ? call.Fail(kCrossSlot) : execution->GoOn(call);
 }
 
 // redis/multi.h has done it.
@@ -216,7 +219,7 @@ constexpr RedisCommand kMultiCommands[] = {
     {"unwatch", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions",
      "Forgets about watched keys.", "", 0, MultiRole::kUnwatch},
     {"watch", -2, Use::kReads, 1, -1, 1, WatchKeys, "transactions",
-     "Makes a transaction depend on keys being unchanged.", kOneSlot, kUnsequenced,
+     "Makes a transaction depend on keys being unchanged.", kOneSlot, kOneWinner | kUnsequenced,
      MultiRole::kWatch},
 };
 

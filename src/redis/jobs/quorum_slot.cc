@@ -7,11 +7,6 @@
 
 namespace meridian::redis {
 
-api::Clear QuorumKey::ClearOf(Kind kind, Bytes element) const {
-  if (kind == Kind::kCounter) element = api::CounterElement();
-  return {On(std::move(element)), kind, {}, api::kPageMax};
-}
-
 api::KeyCommand QuorumKey::LookOf(Kind kind) const {
   if (kind == Kind::kRegister) return api::Get{On()};
   if (kind == Kind::kCounter) return api::GetCounter{On(api::CounterElement())};
@@ -71,7 +66,8 @@ std::optional<types::Item> QuorumKey::FindString() {
   if (!types::AddsCounter(value)) return types::Item::Of(value, std::nullopt);
   // A string that has no register may be a sketch, which is looked for in the same round.
   for (const Kind kind : crdt::kCollections) {
-    if (look != nullptr && !value && crdt::TraitsOf(kind).shape == Shape::kString) LookAt(kind);
+    if (look != nullptr && !value && crdt::TraitsOf(kind).shape == types::Shape::kString)
+      LookAt(kind);
   }
   if (look != nullptr) look = LookAt(Kind::kCounter);
   if (look == nullptr) {
@@ -129,16 +125,45 @@ Ranking QuorumKey::RankingOf() {
   return Ranking(*scores_);
 }
 
-// A field that was counted is cleared first, or its count would be added to the new value. Maxima
-// replace only what was read, and merge with the rest.
-void QuorumKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) {
-  const bool may_be_counted = crdt::HasFields(kind) && erased_by_ != run_.number;
-  const api::ListedElement* const held = may_be_counted ? FindListed(kind, name) : nullptr;
+void QuorumKey::Plan(ByteView name, std::vector<Bytes> arguments) {
+  static constexpr std::size_t kCommandsOfAStep = 2000;
+  static constexpr std::size_t kBytesOfAStep = std::size_t{1} << 20;
   if (run_.IsSpoiled()) return;
-  const Bytes element = types::ElementOf(kind, name);
-  if (held != nullptr && held->count) run_.writes.Early(Sort::kPut).Add(ClearOf(kind, element));
-  Bytes context = held != nullptr && crdt::HasMaxima(kind) ? held->context : Bytes();
-  run_.writes.AddPut({On(element), Bytes(value), std::move(context), ttl_ms});
+  arguments.insert(arguments.begin(), {Bytes(name), key_.key});
+  std::size_t bytes = 0;
+  for (const Bytes& word : arguments) bytes += word.size();
+  const auto has_room = [&](const PlannedWrite& last) {
+    return !last.request && last.step.commands[0][1] == key_.key &&
+           last.step.commands.size() < kCommandsOfAStep && last.bytes + bytes <= kBytesOfAStep;
+  };
+  if (run_.writes.empty() || !has_room(run_.writes.back())) run_.writes.emplace_back();
+  run_.writes.back().step.commands.push_back(std::move(arguments));
+  run_.writes.back().bytes += bytes;
+}
+
+void QuorumKey::RefuseEdit() {
+  if (!run_.IsSpoiled())
+    run_.failure = api::Refused(api::Status::kTooLarge, "this is too large for one transaction");
+}
+
+// No command writes a block of a HyperLogLog, but that replaces only what was read, and merges with
+// the rest.
+void QuorumKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) {
+  if (crdt::HasMaxima(kind)) {
+    const api::ListedElement* const held = FindListed(kind, name);
+    run_.writes.push_back({.request = api::Put{On(types::ElementOf(kind, name)), Bytes(value),
+                                               held == nullptr ? Bytes() : held->context}});
+  } else if (crdt::HasScores(kind)) {
+    Plan("zadd", {Bytes(value), Bytes(name)});
+  } else if (crdt::HasOnlyNames(kind)) {
+    Plan("sadd", {Bytes(name)});
+  } else if (!crdt::HasValues(kind)) {
+    RefuseEdit();
+  } else if (ttl_ms == 0) {
+    Plan("hset", {Bytes(name), Bytes(value)});
+  } else {
+    Plan("hsetex", {"pxat", DeadlineText(ttl_ms), "fields", "1", Bytes(name), Bytes(value)});
+  }
 }
 
 // The reply has the sum that the node has read back, so the increment is awaited like a read.
@@ -155,8 +180,8 @@ types::Incremented QuorumKey::Add(Kind kind, ByteView name, const types::Increme
   if (done == nullptr) return increment.sum;
   // A plain increment does not inherit the TTL of the value beside it.
   if (value_ttl_ms != counter_ttl_ms && (!held.count || counter_ttl_ms == 0)) {
-    Expire(Kind::kCounter, value_ttl_ms,
-           value_ttl_ms == 0 ? types::EndRule::kIfSome : types::EndRule::kAlways);
+    const auto rule = value_ttl_ms == 0 ? types::EndRule::kIfSome : types::EndRule::kAlways;
+    run_.writes.push_back({.request = api::Expire{On(), value_ttl_ms, rule, Kind::kCounter}});
   }
   const std::vector<Bytes>& counts = done->answer->values;
   if (counts.empty()) return types::IncrementFailure::kSumUnknown;
@@ -164,59 +189,15 @@ types::Incremented QuorumKey::Add(Kind kind, ByteView name, const types::Increme
   return sum ? types::Incremented(*sum) : types::IncrementFailure::kOverflow;
 }
 
-void QuorumKey::AddToScore(ByteView, double) {
-  if (run_.IsSpoiled()) return;
-  run_.failure = api::Refused(api::Status::kTooLarge,
-                              "a score is incremented in one step, and this is too large for one");
+// This is asked only for a key that has just been filled.
+bool QuorumKey::Expire(Kind, std::uint64_t ttl_ms, types::EndRule) {
+  ttl_ms == 0 ? Plan("persist", {}) : Plan("pexpireat", {DeadlineText(ttl_ms)});
+  return true;
 }
 
-// An entry that is not shown is cleared too, for another region may lengthen its TTL.
-std::uint64_t QuorumKey::Remove(Kind kind, std::span<const Bytes> names) {
-  const auto is_there = [&](const Bytes& name) { return Find(kind, name).has_value(); };
-  const auto removed = static_cast<std::uint64_t>(std::ranges::count_if(names, is_there));
-  const bool has_ttl = TtlMsOf(kind) != 0;
-  if (run_.IsSpoiled()) return removed;
-  for (const Bytes& name : names)
-    run_.writes.Early(Sort::kRemove).Add(ClearOf(kind, api::ElementOfName(kind, name)));
-  if (removed != 0 && has_ttl)
-    run_.writes.Late(Sort::kRemove).Add(api::Expire{On(), 0, types::EndRule::kIfSome, kind, true});
-  return removed;
-}
-
-void QuorumKey::Clear(Kind kind) {
-  run_.writes.Late(Sort::kErase).Add(ClearOf(kind));
-}
-
-// The node applies the rule again, to what is there by then.
-bool QuorumKey::Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) {
-  const crdt::NewEnd end{types::DeadlineAfter(run_.now_ms, ttl_ms), rule};
-  run_.writes.Late(Sort::kExpire).Add(api::Expire{On(), ttl_ms, rule, kind});
-  return Shows(kind) && end.Follows(types::DeadlineAfter(run_.now_ms, TtlMsOf(kind)));
-}
-
-// This reads nothing first, so that it can do without a majority. A number would be added to the
-// counter beside it, so a quorum deletes that. A key has anything else only if it changes its type,
-// and for that one copy is looked at, which costs nothing between nodes.
 void QuorumKey::Replace(ByteView value, std::uint64_t ttl_ms) {
-  WriteRound& round = run_.writes.Late(Sort::kReplace);
-  round.Add(api::Put{On(), Bytes(value), {}, ttl_ms});
-  if (types::IntegerIn(value)) {
-    round.Add(ClearOf(Kind::kCounter));
-  } else {
-    round.AddClearIfFound(LookOf(Kind::kCounter), ClearOf(Kind::kCounter));
-  }
-  for (const Kind kind : crdt::kCollections) round.AddClearIfFound(LookOf(kind), ClearOf(kind));
-}
-
-void QuorumKey::Erase() {
-  erased_by_ = run_.number;
-  if (Has(types::Shape::kString)) {
-    Clear(Kind::kCounter);
-    run_.writes.Late(Sort::kErase).Add(api::Delete{On(), {}});
-  }
-  for (const Kind kind : crdt::kCollections) {
-    if (Shows(kind)) Clear(kind);
-  }
+  ttl_ms == 0 ? Plan("set", {Bytes(value)})
+              : Plan("set", {Bytes(value), "pxat", DeadlineText(ttl_ms)});
 }
 
 QuorumRun& QuorumSlot::BeginRun(std::uint64_t now_ms) {
@@ -227,7 +208,8 @@ QuorumRun& QuorumSlot::BeginRun(std::uint64_t now_ms) {
 types::OpenKey& QuorumSlot::Open(ByteView name) {
   const auto at = keys_.find(name);
   if (at != keys_.end()) return at->second;
-  return keys_.try_emplace(Bytes(name), run_, api::OnKey{space_, Bytes(name)}).first->second;
+  return keys_.try_emplace(Bytes(name), run_, api::OnKey{space_, Bytes(name), options_})
+      .first->second;
 }
 
 // A set that was empty may not be combined yet, because its key's type has to be known first.

@@ -7,18 +7,28 @@
 // A run notes what it misses and what it would write. redis/jobs/in_parts.h asks for the former and
 // runs the command again, and sends the latter once a run has missed nothing. The keys may be of
 // any slots, and nothing here is atomic.
+//
+// Only two kinds of command write here. MERIDIAN.INCRBY sends its increment as HTTP does. And until
+// an upgrade is finalized, one that copies between slots gets what it writes as plain commands.
 
 #pragma once
 
+#include <deque>
 #include <map>
 #include <utility>
 
 #include "redis/call.h"
 #include "redis/jobs/quorum_reads.h"
-#include "redis/jobs/quorum_writes.h"
 #include "types/slot.h"
 
 namespace meridian::redis {
+
+// Commands on one key for one step, or else a request.
+struct PlannedWrite {
+  api::Unit step{};
+  std::size_t bytes = 0;
+  std::optional<api::Command> request{};
+};
 
 // What one run of a command has asked for.
 struct QuorumRun {
@@ -29,7 +39,7 @@ struct QuorumRun {
   std::vector<std::pair<api::Command, QuorumRead*>> reads{};
   std::vector<WholeRead*> wholes{};
   std::vector<WholeRead*> used_wholes{};
-  QuorumWrites writes{};
+  std::deque<PlannedWrite> writes{};
   std::optional<api::ClientAnswer> failure{};
 };
 
@@ -51,18 +61,22 @@ class QuorumKey final : public types::OpenKey {
 
   void Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) override;
   types::Incremented Add(Kind kind, ByteView name, const types::Increment& increment) override;
-  void AddToScore(ByteView name, double by) override;
-  std::uint64_t Remove(Kind kind, std::span<const Bytes> names) override;
-  void Clear(Kind kind) override;
+  void AddToScore(ByteView, double) override { RefuseEdit(); }
+  std::uint64_t Remove(Kind, std::span<const Bytes>) override { return RefuseEdit(), 0; }
+  void Clear(Kind) override { RefuseEdit(); }
   bool Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) override;
   void Replace(ByteView value, std::uint64_t ttl_ms) override;
-  void Erase() override;
+  void Erase() override { Plan("del", {}); }
 
  private:
-  using Sort = QuorumWrites::Sort;
-
-  api::OnKey On(Bytes element = {}) const { return {key_.space, key_.key, {}, std::move(element)}; }
-  api::Clear ClearOf(Kind kind, Bytes element = {}) const;
+  api::OnKey On(Bytes element = {}) const {
+    return {key_.space, key_.key, key_.options, std::move(element)};
+  }
+  // Adds a command on this key to the writes of the run.
+  void Plan(ByteView name, std::vector<Bytes> arguments);
+  Bytes DeadlineText(std::uint64_t ttl_ms) const { return std::to_string(run_.now_ms + ttl_ms); }
+  // What changes a key by what it holds needs the order of that key.
+  void RefuseEdit();
   // This asks for a value, a counter, or the first entry of a collection.
   api::KeyCommand LookOf(Kind kind) const;
   // These return null, and spoil the run, until the request has been answered.
@@ -82,16 +96,16 @@ class QuorumKey final : public types::OpenKey {
   std::map<Bytes, QuorumRead> increments_;
   std::map<std::pair<Kind, bool>, WholeRead> wholes_;
   std::optional<ScoreIndex> scores_;
-  // These are numbers of runs. What a key is found to hold usually makes it needless to look for
+  // This is the number of a run. What a key is found to hold usually makes it needless to look for
   // other types, so a run that misses the contents does not ask for those.
   std::uint64_t contents_missed_by_ = 0;
-  std::uint64_t erased_by_ = 0;
 };
 
 class QuorumSlot final : public types::Slot {
  public:
   explicit QuorumSlot(const Call& call)
       : space_(call.database.space),
+        options_{.sloppy = !call.database.merge.is_strict},
         dice_(call.Dice()),
         returned_bytes_max_(call.answer_bytes_max) {}
   QuorumSlot(const QuorumSlot&) = delete;
@@ -111,6 +125,7 @@ class QuorumSlot final : public types::Slot {
 
  private:
   const std::string space_;
+  const api::RequestOptions options_;
   Random dice_;
   const std::size_t returned_bytes_max_;
   QuorumRun run_;

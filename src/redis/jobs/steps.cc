@@ -35,13 +35,21 @@ bool MayReadNearest(const Call& call) {
 api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::size_t place) {
   program->is_resp3 = call.reply.resp() == Resp::k3;
   for (const std::vector<Bytes>& words : program->units[place].commands) {
-    program->may_use_all |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
+    if (!FindCommand(words[0])->Has(kScript)) continue;
+    program->may_use_all |= MayPublish(*call.client);
+    program->forbids_script_writes = call.database.merge.refuses_winners;
   }
   api::Transact step = TransactOf(call.database.space, std::move(program), place);
   const auto follows_nearest = [](const Call* follower) { return MayReadNearest(*follower); };
   if (!step.writes && MayReadNearest(call) && std::ranges::all_of(call.followers, follows_nearest))
     step.options.level = api::Level::kOne;
   return step;
+}
+
+bool MaySpanSlots(const Call& call) {
+  if (!call.database.merge.spans_slots) return false;
+  if (call.around->on_cross_slot_write) call.around->on_cross_slot_write(Bytes(call.command->name));
+  return true;
 }
 
 void RunAsOneStep(Call& call) {

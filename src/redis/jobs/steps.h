@@ -7,7 +7,9 @@
 
 namespace meridian::redis {
 
-inline constexpr ByteView kCrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
+inline constexpr ByteView kCrossSlot =
+    "CROSSSLOT Keys in request don't hash to the same slot; give them one {tag}, or use a database "
+    "with a home";
 
 bool IsOneSlot(const std::vector<ByteView>& keys);
 // Whether one copy may answer the call, outside the order of its keys.
@@ -23,6 +25,9 @@ inline api::Transact TransactOf(const Call& call, Unit unit) {
 bool MayPublish(const Client& client);
 // Returns the broadcast of a message that is published in this database.
 api::Broadcast BroadcastOf(const Database& database, Bytes body);
+
+// Whether a write that one step cannot do may still be done in several. If so, that is counted.
+bool MaySpanSlots(const Call& call);
 
 // Runs the call alone in a step, and publishes what its script has to say.
 void RunAsOneStep(Call& call);

@@ -7,26 +7,13 @@
 #include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
-#include "redis/command_table.h"
 #include "redis/program.h"
+#include "topology/merged_databases.h"
 
 namespace meridian::sim {
 namespace {
 
 constexpr Duration kAskAgainAfter = std::chrono::milliseconds(20);
-
-bool RunsStepwise(const SimCluster& cluster) {
-  return cluster.plant() == Plant::kRunStepwise;
-}
-
-// Whether this is the step of a single command that would run in parts if it were too large.
-bool MayRunInParts(const api::Command& command) {
-  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
-  const auto* const step = on_key == nullptr ? nullptr : api::WriteIn<api::Transact>(*on_key);
-  if (step == nullptr) return false;
-  const std::vector<RedisWords>& commands = step->unit->commands;
-  return commands.size() == 1 && !redis::FindCommand(commands[0][0])->Has(redis::kOneStep);
-}
 
 }  // namespace
 
@@ -60,14 +47,15 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
       databases.push_back(
           {.space = space.name,
            .placement = space.placement.value,
-           .is_linearizable = is_home || (options_.is_linearizable && !RunsStepwise(cluster_)),
+           .is_linearizable = is_home || options_.is_linearizable,
            .allows_flush = space.allow_flush,
            .is_global = space.write_level == topology::WriteLevel::kGlobalQuorum,
            .partition_bits = topology.partition_bits,
            .is_home = is_home,
            .publishes_everywhere = is_home,
            .keyspace_events = space.keyspace_events,
-           .reads_nearest = space.read_level == topology::ReadLevel::kOne});
+           .reads_nearest = space.read_level == topology::ReadLevel::kOne,
+           .merge = MergeRulesOf(topology, space, FirstFormatWith(Capability::kMergeChoice))});
     }
     return databases;
   };
@@ -75,7 +63,7 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
     return cluster_.at(node_).up() ? cluster_.ring_node(node_).loading().why() : std::string();
   };
   around.on_fallback = [this](redis::Fallback) {
-    if (options_.on_fallback && !RunsStepwise(cluster_)) options_.on_fallback();
+    if (options_.on_fallback) options_.on_fallback();
   };
   return around;
 }
@@ -108,7 +96,7 @@ void RedisConnection::Send(const std::vector<RedisWords>& commands, Replied repl
 void RedisConnection::Advance() {
   for (const redis::RequestGroup& group : redis::GroupRequests(conversation_.TakeRequests())) {
     ++requests_;
-    if (group.requests.size() > 1 && !RunsStepwise(cluster_)) {
+    if (group.requests.size() > 1) {
       AskTogether(group);
     } else {
       for (const redis::Conversation::Request& request : group.requests) Ask(request);
@@ -184,10 +172,6 @@ void RedisConnection::Ask(const redis::Conversation::Request& request) {
     self->OnAnswer(request, answer);
   };
   LimitBeginning(command);
-  if (RunsStepwise(cluster_) && MayRunInParts(command)) {
-    cluster_.queue().After({}, [answered] { answered({.status = api::Status::kTooLarge}); });
-    return;
-  }
   cluster_.Ask(node_, command, answered);
 }
 

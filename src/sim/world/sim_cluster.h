@@ -69,7 +69,6 @@ enum class Plant {
   kForgetGoals,       // gateways testify that their regions have acknowledged nothing
   kReleaseEarly,      // a region is released from a placement before it has handed it over
   kFreshWatermarks,   // gateways testify that the others hold everything up to this moment
-  kRunStepwise,       // Redis commands are put together from quorum requests, without a sequencer
   kHidePromises,   // voters confirm a sequencer's ballot although they have promised a higher one
   kHideSeen,       // voters do not tell a sequencer of the writes that it lacks
   kExpireByCopy,   // EXPIRE writes a string's value again instead of a timer

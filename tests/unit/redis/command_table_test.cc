@@ -124,17 +124,9 @@ TEST(CommandTableTest, FlagsSuitTheirCommands) {
     EXPECT_EQ(command.Has(kScript), command.group == "scripting");
     EXPECT_TRUE(!command.Has(kSplitsBySlot) || (command.first_key == 1 && command.last_key == -1));
     EXPECT_TRUE(!command.Has(kRepliesPerKey) || command.Has(kSplitsBySlot));
-    EXPECT_TRUE(!command.Has(kTakesConditions) || command.arity == -3);
+    EXPECT_TRUE(!command.Has(kTakesConditions) || command.arity <= -3);
+    EXPECT_TRUE(!command.Has(kMayFallBack) || command.use == Use::kReads);
   }
-}
-
-// A write that depends on what it reads would lose updates outside of the order.
-TEST(CommandTableTest, OnlyBlindWritesFallBack) {
-  std::set<std::string_view> names;
-  for (const RedisCommand& command : AllCommands()) {
-    if (command.use == Use::kWrites && command.Has(kMayFallBack)) names.insert(command.name);
-  }
-  EXPECT_EQ(names, (std::set<std::string_view>{"mset", "psetex", "set", "setex"}));
 }
 
 TEST(CommandTableTest, KnowsWhichWordsAreKeys) {

@@ -81,10 +81,10 @@ TEST_F(RedisDataTest, ValuesAreEditedAndKeepTheirEnd) {
 
 TEST_F(RedisDataTest, SetsAreCombinedAndMembersMoved) {
   Say("SADD a x y\r\nSADD {a}b y z");
-  EXPECT_EQ(Say("SDIFF a {a}b\r\nSINTERCARD 2 a {a}b\r\nSUNIONSTORE c a {a}b"),
+  EXPECT_EQ(Say("SDIFF a {a}b\r\nSINTERCARD 2 a {a}b\r\nSUNIONSTORE {a}c a {a}b"),
             Texts({"x"}) + Number(1) + Number(3));
   EXPECT_EQ(Say("SMOVE a {a}b x\r\nSPOP a\r\nDEL {a}b\r\nRANDOMKEY"),
-            Number(1) + Text("y") + Number(1) + Text("c"));
+            Number(1) + Text("y") + Number(1) + Text("{a}c"));
 }
 
 TEST_F(RedisDataTest, WhatIsNotOfferedIsRefusedWithTheReason) {

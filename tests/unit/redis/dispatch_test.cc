@@ -62,7 +62,8 @@ TEST_F(DispatchTest, ASlotKeepsItsOrderAndPublishWaitsForAll) {
 
 TEST_F(DispatchTest, ALinearizableNamespaceKeepsTheOrderAcrossSlots) {
   is_linearizable = true;
-  EXPECT_THAT(Say("RENAME a b"), StartsWith("-CROSSSLOT"));
+  EXPECT_THAT(Say("SUNION a b"), StartsWith("-CROSSSLOT"));
+  EXPECT_THAT(Say("MULTI\r\nINCR a\r\nINCR b\r\nEXEC"), testing::HasSubstr("-CROSSSLOT"));
   EXPECT_THAT(Begin("SET a 1\r\nSET b 1"), SizeIs(1));
 }
 
@@ -83,13 +84,33 @@ TEST_F(DispatchTest, KeysOfSeveralSlotsAreSplit) {
   EXPECT_THAT(fallbacks_, IsEmpty());
 }
 
-TEST_F(DispatchTest, OnlyReadsAndPlainSetsGoOnWithoutAMajority) {
-  EXPECT_EQ(SayWithoutMajority("SET a 1 EX 100"), kOk);
+TEST_F(DispatchTest, OnlyReadsGoOnWithoutAMajorityAndOnlyIfMergingIsLoose) {
+  Say("SET a 1");
   EXPECT_EQ(SayWithoutMajority("GET a"), Text("1"));
-  for (const char* const line : {"INCR a", "DEL a", "SET a 2 XX", "SADD b x"}) {
+  for (const char* const line :
+       {"SET a 2", "SETEX a 9 2", "MSET a 2", "INCR a", "DEL a", "SET a 2 XX", "SADD b x"}) {
     EXPECT_EQ(SayWithoutMajority(line), "-ERR too few\r\n") << line;
   }
-  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kNoMajority, Fallback::kNoMajority));
+  merge.is_strict = true;
+  EXPECT_EQ(SayWithoutMajority("GET a"), "-ERR too few\r\n");
+  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kNoMajority));
+}
+
+TEST_F(DispatchTest, AWriteOnSeveralSlotsRunsOnlyUntilTheUpgradeIsFinalizedAndIsCounted) {
+  std::vector<Bytes> counted;
+  around.on_cross_slot_write = [&](ByteView name) { counted.emplace_back(name); };
+  Say("SET a 1\r\nSADD s x\r\nZADD z 1 x\r\nPFADD p x\r\nGEOADD g 1 1 x");
+  const std::vector<Bytes> lines{
+      "COPY a b",          "RENAME a c",          "BITOP OR d c", "SUNIONSTORE e s",
+      "ZUNIONSTORE f 1 z", "ZRANGESTORE h z 0 1", "PFMERGE i p",  "GEORADIUS g 1 1 9 km STORE j"};
+  for (const Bytes& line : lines) EXPECT_THAT(Say(line), StartsWith("-CROSSSLOT")) << line;
+  EXPECT_EQ(Say("DBSIZE\r\nSUNION s t"), Number(5) + Texts({"x"}));
+  EXPECT_THAT(counted, IsEmpty());
+  merge.spans_slots = true;
+  for (const Bytes& line : lines) EXPECT_THAT(Say(line), testing::Not(StartsWith("-"))) << line;
+  EXPECT_EQ(Say("DBSIZE"), Number(12));
+  EXPECT_THAT(counted, ElementsAre("copy", "rename", "bitop", "sunionstore", "zunionstore",
+                                   "zrangestore", "pfmerge", "georadius"));
 }
 
 TEST_F(DispatchTest, ARankingIsNotReadWholeForLackOfAMajority) {
@@ -130,8 +151,11 @@ TEST_F(DispatchTest, WhatIsTooLargeForAStepRunsInParts) {
   EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kTooLarge));
 }
 
-TEST_F(DispatchTest, ALargeKeyCanBeRenamedWithinItsSlot) {
+TEST_F(DispatchTest, ALargeKeyIsRenamedOnlyUntilTheUpgradeIsFinalized) {
   FillLargeSet();
+  EXPECT_THAT(Say("RENAME large {large}new"), StartsWith("-ERR an atomic transaction"));
+  EXPECT_EQ(Say("EXISTS large {large}new"), Number(1));
+  merge.spans_slots = true;
   EXPECT_THAT(Say("RENAMENX large {large}new"), StartsWith("-ERR an atomic transaction"));
   EXPECT_EQ(Say("RENAME large {large}new"), kOk);
   EXPECT_EQ(Say("SCARD {large}new"), Number(21'000));

@@ -21,7 +21,7 @@ TEST_F(FlushTest, DeletesEveryTypeOverSeveralPages) {
 }
 
 TEST_F(FlushTest, KeysThatAreTooLargeForAStepAreDeletedInParts) {
-  Say("MERIDIAN.INCRBY {a}n 1 ID 0.one\r\nHSET {a}h f 1\r\nSET other v");
+  Say("MERIDIAN.INCRBY n 1 ID 0.one\r\nHSET {a}h f 1\r\nSADD {a}s m\r\nSET other v");
   EXPECT_EQ(SayWithoutSteps("FLUSHDB"), kOk);
   EXPECT_EQ(Say("KEYS *"), Texts({}));
 }

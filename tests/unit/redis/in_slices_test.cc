@@ -37,5 +37,61 @@ TEST_F(InSlicesTest, EachSliceHasTheOptionsAndAMistakeAtTheEndWritesNothing) {
   EXPECT_EQ(SayWords(WithItems("ZADD", {"NX", "CH"})), Number(kItems));
 }
 
+class LargeWritesTest : public RedisFixture {
+ protected:
+  // Scores are the numbers from 0 on, and so are the names, with five digits.
+  void FillRanking(int members) {
+    for (int first = 0; first < members; first += 1000) {
+      Bytes line = "ZADD z";
+      for (int i = first; i < first + 1000; ++i)
+        line += ' ' + std::to_string(i) + ' ' + std::to_string(100'000 + i).substr(1);
+      Say(line);
+    }
+  }
+};
+
+TEST_F(LargeWritesTest, ARangeIsRemovedInSlicesWhereverItsEndsCountFrom) {
+  merge = {.is_strict = true, .refuses_winners = true};
+  for (const char* const range :
+       {"BYRANK z 2 4997", "BYRANK z -4998 -3", "BYRANK z 2 -3", "BYRANK z -4998 4997",
+        "BYSCORE z (1 4997", "BYLEX z [00002 (04998"}) {
+    FillRanking(5000);
+    EXPECT_EQ(SayWithoutSteps(Bytes("ZREMRANGE") + range), Number(4996)) << range;
+    EXPECT_EQ(Say("ZRANGE z 0 -1"), Texts({"00000", "00001", "04998", "04999"})) << range;
+  }
+  FillRanking(4000);
+  EXPECT_EQ(SayWithoutSteps("ZREMRANGEBYRANK z 0 3999"), Number(4000));
+  EXPECT_EQ(Say("ZCARD z"), Number(2));
+}
+
+TEST_F(LargeWritesTest, AMemberThatLeavesTheRangeBetweenTwoSlicesStays) {
+  FillRanking(5000);
+  int slices = 0;
+  const auto move_member = [&](std::size_t) {
+    if (++slices != 2) return;
+    const api::Transact step = TransactOf("first", {.commands = {{"zadd", "z", "9999", "04000"}}});
+    node.AnswerAll({{{0}, {}, api::ExchangeOf(step, 0)}});
+  };
+  EXPECT_EQ(SayWithoutSteps("ZREMRANGEBYSCORE z 0 5000", move_member), Number(4999));
+  EXPECT_EQ(Say("ZRANGE z 0 -1"), Texts({"04000"}));
+}
+
+TEST_F(LargeWritesTest, ACounterWithVeryManyIdsIsDeletedButNotOverwritten) {
+  for (int i = 0; i < 20'100; i += 100) {
+    std::vector<Request> increments;
+    for (int id = i; id < i + 100; ++id) {
+      const api::Increment once{
+          {"first", "n", {}, api::CounterElement()}, 1, "0." + std::to_string(id), 1, 1};
+      increments.push_back({{increments.size()}, {}, api::ExchangeOf(once, 0)});
+    }
+    node.AnswerAll(increments);
+  }
+  Say("SET other 1");
+  EXPECT_THAT(Say("SET n 7"), testing::StartsWith("-ERR an atomic transaction"));
+  EXPECT_EQ(Say("GET n"), Text("20100"));
+  EXPECT_EQ(Say("DEL n other none"), Number(2));
+  EXPECT_EQ(Say("EXISTS n other"), Number(0));
+}
+
 }  // namespace
 }  // namespace meridian::redis

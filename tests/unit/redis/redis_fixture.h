@@ -40,7 +40,9 @@ class RedisFixture : public testing::Test {
  protected:
   RedisFixture() {
     around.databases = [this] {
-      return std::vector<Database>{{"first", 1, is_linearizable}, {"last", 1, is_linearizable}};
+      std::vector<Database> all{{"first", 1, is_linearizable}, {"last", 1, is_linearizable}};
+      for (Database& database : all) database.merge = merge;
+      return all;
     };
     around.clients = [this] { return std::vector<Client>{conversation->client()}; };
     around.scripts = &scripts;
@@ -75,14 +77,16 @@ class RedisFixture : public testing::Test {
     }
     return conversation->TakeReplies();
   }
-  // Refuses every step as too large. The node serves each other round, after `on_round` was told
-  // its number of requests.
+  // Refuses the first steps as too large. The node serves each later round, after `on_round` was
+  // told its number of requests.
   Bytes SayWithoutSteps(const Bytes& line, const std::function<void(std::size_t)>& on_round = {}) {
     conversation->Receive(node.now(), line + "\r\n");
+    bool has_refused = false;
     for (auto requests = conversation->TakeRequests(); !requests.empty();
          requests = conversation->TakeRequests()) {
       const auto* const first = std::get_if<api::KeyCommand>(&requests[0].exchange->command);
-      if (first == nullptr || api::WriteIn<api::Transact>(*first) == nullptr) {
+      if (first == nullptr || api::WriteIn<api::Transact>(*first) == nullptr ||
+          std::exchange(has_refused, true)) {
         if (on_round) on_round(requests.size());
         Answer(requests);
         continue;
@@ -108,6 +112,7 @@ class RedisFixture : public testing::Test {
 
   test::LoneMachine node{ProgramInterpreter([] { return Duration(std::clock()); })};
   bool is_linearizable = false;
+  MergeRules merge;
   ScriptCache scripts;
   ScanPlaces places{node.now().wall};
   Subscriptions subscriptions;

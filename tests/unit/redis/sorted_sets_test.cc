@@ -71,7 +71,7 @@ TEST_F(SortedSetsTest, IncrementsOf64BitsKeepTheSumAndTheTtl) {
   }
   EXPECT_EQ(Say("GET n\r\nHGET h n\r\nTTL n"), Text(most) + Text(most) + Number(1000));
   EXPECT_EQ(Say("PEXPIREAT h " + most + "\r\nPEXPIRETIME h"), Number(1) + Number(INT64_MAX));
-  EXPECT_THAT(Say("RENAME h other\r\nPEXPIRETIME other"), testing::HasSubstr(":92233720368547"));
+  EXPECT_THAT(Say("RENAME h {h}2\r\nPEXPIRETIME {h}2"), testing::HasSubstr(":92233720368547"));
 }
 
 }  // namespace

@@ -82,6 +82,7 @@ TEST_F(TransactionsTest, WhatWasEmptiedOrHasEndedBeginsWithoutAnEnd) {
 }
 
 TEST_F(TransactionsTest, ARenamedKeyKeepsItsEndAlsoInAnotherSlot) {
+  merge.spans_slots = true;
   Say("HSET a f 1\r\nHINCRBY a f 2\r\nEXPIRE a 50\r\nSET b old\r\nRENAME a {a}2\r\nRENAME {a}2 b");
   EXPECT_EQ(Say("HGETALL b\r\nTTL b\r\nDBSIZE"), Texts({"f", "3"}) + Number(50) + Number(1));
 }

@@ -58,7 +58,7 @@ TEST_F(UnknownOutcomesTest, WatchingWritesNothing) {
 }
 
 TEST_F(UnknownOutcomesTest, OnlyTheFailedStepOfATransactionOverSeveralSlotsIsUnknown) {
-  is_linearizable = true;  // Its steps follow each other.
+  is_linearizable = merge.spans_slots = true;  // Its steps follow each other.
   const Bytes lines = "MULTI\r\nINCR a\r\nINCR b\r\nINCR c\r\nEXEC";
   EXPECT_THAT(SayWith(lines, 1, Refusal(true)),
               testing::HasSubstr(Bytes("*3\r\n:1\r\n") + kPerhaps + "-ERR not run"));
@@ -68,6 +68,7 @@ TEST_F(UnknownOutcomesTest, OnlyTheFailedStepOfATransactionOverSeveralSlotsIsUnk
 
 // Each request of each command is refused in turn.
 TEST_F(UnknownOutcomesTest, ACommandThatFailsWithoutSayingSoHasChangedNothing) {
+  merge.spans_slots = true;
   const Bytes look = "MGET a b n\r\nSMEMBERS s\r\nSMEMBERS t\r\nHGETALL h\r\nPERSIST s";
   for (const char* const lines :
        {"SET a 2", "SET s x", "MSET a 2 b 3", "DEL a s h", "INCR n", "SADD s y z", "SREM s x w",

@@ -46,14 +46,7 @@ TEST_F(WriteBackoffTest, APipelineGoesOnInOrderAfterThePause) {
   EXPECT_EQ(conversation->NextDeadline(), kNever);
 }
 
-TEST_F(WriteBackoffTest, ASetThatFellBackWaitsToo) {
-  ASSERT_EQ(SayRefused("SET a value", api::Refused(api::Status::kTimeout, "no majority")), "");
-  ASSERT_EQ(SayRefused("", Busy()), "");
-  AwaitEndOfPause();
-  EXPECT_EQ(Say("GET a"), "+OK\r\n$5\r\nvalue\r\n");
-}
-
-TEST_F(WriteBackoffTest, SoDoesAReadThatRunsInParts) {
+TEST_F(WriteBackoffTest, AReadThatRunsInPartsWaitsToo) {
   ASSERT_EQ(Say("SET {t}a value"), "+OK\r\n");
   ASSERT_EQ(SayRefused("MGET {t}a {t}b", api::Refused(api::Status::kTooLarge, "too large")), "");
   ASSERT_EQ(SayRefused("", Busy()), "");

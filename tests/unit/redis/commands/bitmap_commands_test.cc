@@ -72,6 +72,7 @@ TEST_F(BitmapCommandsTest, AnOffsetBeyondTheValueLimitWritesNothing) {
 }
 
 TEST_F(BitmapCommandsTest, StringsOfAnySlotsAreCombined) {
+  merge.spans_slots = true;
   Say("SET a ab\r\nSET b c\r\nSADD to m\r\nSADD set m");
   EXPECT_EQ(Say("BITOP AND to a b\r\nGET to"), Number(2) + Text(Bytes("a\0", 2)));
   EXPECT_EQ(Say("BITOP OR to a b none\r\nGET to"), Number(2) + Text("cb"));
@@ -81,6 +82,7 @@ TEST_F(BitmapCommandsTest, StringsOfAnySlotsAreCombined) {
 }
 
 TEST_F(BitmapCommandsTest, TheWorkOfAScriptAndTheSourcesOfBitopAreLimited) {
+  merge.spans_slots = true;
   Say("SETBIT a 8388607 1");
   Bytes line = "BITOP OR to";
   for (int i = 0; i < 65; ++i) line += " a";

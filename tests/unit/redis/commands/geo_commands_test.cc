@@ -98,6 +98,7 @@ TEST_F(GeoCommandsTest, ASearchReadsOnBeyondAPage) {
 }
 
 TEST_F(GeoCommandsTest, ResultsReplaceAKeyOfAnySlot) {
+  merge.spans_slots = true;
   Say("SET to word");
   EXPECT_EQ(Say("GEORADIUS g 15 37 200 km STOREDIST to\r\nZRANGEBYSCORE to 56 57"),
             Number(2) + Texts({"east"}));

@@ -43,11 +43,12 @@ TEST_F(HyperLogLogTest, ItIsAStringThatCanBeCopiedAndAddedTo) {
     EXPECT_EQ(TextOf("copy"), TextOf("k"));
     EXPECT_EQ(Say("TTL copy"), Number(100));
   }
-  EXPECT_EQ(Say("RENAME k other\r\nEXISTS k\r\nPFCOUNT other"),
+  EXPECT_EQ(Say("RENAME k {k}2\r\nEXISTS k\r\nPFCOUNT {k}2"),
             kOk + Number(0) + Say("PFCOUNT copy"));
 }
 
 TEST_F(HyperLogLogTest, MergesWithinASlotAndAcrossSlots) {
+  merge.spans_slots = true;
   AddNumbers("{a}1", 0, 600);
   AddNumbers("{a}2", 400, 900);
   for (const Bytes key : {"{a}all", "elsewhere"}) {
@@ -60,6 +61,7 @@ TEST_F(HyperLogLogTest, MergesWithinASlotAndAcrossSlots) {
 }
 
 TEST_F(HyperLogLogTest, RepeatedMergesAcrossSlotsLeaveNoSiblings) {
+  merge.spans_slots = true;
   for (int i = 0; i < 150; ++i) {
     AddNumbers("source", 200 * i, 200 * (i + 1));
     ASSERT_EQ(Say("PFMERGE total source"), kOk) << i;
@@ -68,6 +70,7 @@ TEST_F(HyperLogLogTest, RepeatedMergesAcrossSlotsLeaveNoSiblings) {
 }
 
 TEST_F(HyperLogLogTest, RefusesWhatIsNoSketch) {
+  merge.spans_slots = true;
   Say("SADD set m\r\nSET text words\r\nINCR count\r\nPFADD k a");
   EXPECT_EQ(Say("PFADD set a\r\nPFCOUNT k set\r\nSADD k m"), kWrong + kWrong + kWrong);
   for (const char* const line : {"PFADD text a", "PFCOUNT count", "PFMERGE k text"}) {
