@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import subprocess
 import tempfile
 from pathlib import Path
 from typing import Callable, ContextManager, Iterator, NamedTuple, Sequence
@@ -15,8 +16,8 @@ from ..sandboxes import measured_sandbox
 from . import second_region
 from .load import PATIENCE_S, Driver, redis_driver
 
-TOPOLOGY = ROOT / "config/topologies/one-region.yaml"
-HOME_TOPOLOGY = TOPOLOGY.with_name("one-region-home.yaml")
+TOPOLOGY = ROOT / "benchmarks/one-region-merged.yaml"
+HOME_TOPOLOGY = ROOT / "config/topologies/one-region.yaml"
 KVROCKS_PORTS = (7396, 7397, 7398)
 
 
@@ -37,6 +38,12 @@ def with_nodes(topology: str, nodes: int) -> str:
     return re.sub(r"replicas: \{.*?\}", lambda copies: copies[0].replace(": 3", ": 1"), topology)
 
 
+def knows_merge(bin_dir: Path) -> bool:
+    """A baseline may be of a release before 0.6."""
+    version = subprocess.check_output([bin_dir / "meridian", "--version"], text=True)
+    return [int(number) for number in re.findall(r"\d+", version)[:2]] >= [0, 6]
+
+
 def redis_ports(topology: str) -> list[int]:
     return [int(port) for port in re.findall(r"redis: (\d+)", topology)]
 
@@ -54,6 +61,8 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
         text = text.replace("policy: lww", "policy: lww, read_level: one")
     text = with_nodes(text, nodes)
     whole = second_region.added_to(text) if has_second_region else text
+    if has_second_region and knows_merge(bin_dir):
+        whole += "merge: loose\n"
     with measured_sandbox(bin_dir, whole) as box:
         # Exit status 2 is from a release that has no such command, and nothing to finalize.
         if box.try_run("upgrade", "status").returncode != 2:

@@ -16,10 +16,12 @@ regions:
 
 placements:
   here: {id: 1, replicas: {us-east: 3}}
+  ordered: {id: 2, replicas: {us-east: 3}, home: us-east}
 
+# A home serves only Redis clients, so HTTP and the C++ client use the first two.
 namespaces:
   default: {id: 1, placement: here, policy: siblings, durability: sync}
-  packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 0
-  db: {id: 100, placement: here, databases: 1-15}
+  packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 16
+  db: {id: 100, placement: ordered, databases: 0-15}
 
 limits: {key_bytes: 16384, value_bytes: 16777216}

@@ -30,16 +30,19 @@ regions:
       us-east-gw-1: {id: 1, host: 127.0.0.1, http: 7109, ring: 7119, wan: 7129}
 
 # Which regions hold a namespace, and the replication factor in each: three, where there are three nodes.
+# home: that region puts all commands in one order, as one Redis server does (docs/homes.md).
 placements:
   everywhere: {id: 1, replicas: {us-east: 1}}
+  ordered: {id: 2, replicas: {us-east: 1}, home: us-east}
 
 # policy siblings: concurrent writes are all kept and shown to the reader, who merges them.
 # policy lww: the last writer wins.
 # databases 0-15: the Redis databases of these numbers. They are the namespaces db0 to db15, with the
-#   ids 100 to 115 and policy lww, and FLUSHDB may delete their keys.
+#   ids 100 to 115 and policy lww, and FLUSHDB may delete their keys. A home serves only Redis clients,
+#   so HTTP and the C++ client use `default`.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}
-  db: {id: 100, placement: everywhere, databases: 0-15}
+  db: {id: 100, placement: ordered, databases: 0-15}
 
 # The largest key and value a write may have; beyond them it is answered with 413.
 limits: {key_bytes: 16384, value_bytes: 16777216}

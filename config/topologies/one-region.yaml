@@ -1,5 +1,7 @@
-# One region of three nodes and nothing else: for trying the ring alone and for benchmarks of it.
-# three-regions.yaml explains every field.
+# One region of three nodes that replaces one Redis server as it is: databases 0 to 15 have a home,
+# so they have lists and streams, and any transaction or script is atomic.
+#
+# three-regions.yaml explains every field, and three-regions-home.yaml those of a home.
 system: one-region
 epoch: 1
 partitions: 256
@@ -14,10 +16,12 @@ regions:
 
 placements:
   here: {id: 1, replicas: {us-east: 3}}
+  ordered: {id: 2, replicas: {us-east: 3}, home: us-east}
 
+# A home serves only Redis clients, so HTTP and the C++ client use the first two.
 namespaces:
   default: {id: 1, placement: here, policy: siblings, durability: sync}
-  packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 0
-  db: {id: 100, placement: here, databases: 1-15}
+  packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 16
+  db: {id: 100, placement: ordered, databases: 0-15}
 
 limits: {key_bytes: 16384, value_bytes: 16777216}

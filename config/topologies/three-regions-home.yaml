@@ -46,7 +46,7 @@ placements:
 # notify_keyspace_events KEA: a namespace in a home sends keyspace notifications, as Redis would.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}
-  packages: {id: 2, placement: everywhere, allow_flush: true, policy: lww}  # Redis database 16
+  packages: {id: 2, placement: everywhere, allow_flush: true, policy: lww, merge: loose}  # Redis database 16
   db: {id: 100, placement: queues, databases: 0-15}
 
 limits: {key_bytes: 16384, value_bytes: 16777216}

@@ -59,6 +59,11 @@ regions:
 placements:
   everywhere: {id: 1, replicas: {us-east: 3, eu-west: 3, ap-south: 3}}
 
+# Redis databases without a home take writes in every region, and so they need this choice.
+# loose: every command runs, and two regions can each win the same lock. That is fine for trying things out.
+# strict: what promises one winner is refused, such as SET NX and scripts that write (docs/guarantees.md).
+merge: loose
+
 # policy siblings: concurrent writes are all kept and shown to the reader, who merges them.
 # policy lww: the last writer wins.
 # grow_only true: counters never go down there, and sets lose no members.
@@ -89,5 +94,5 @@ limits: {key_bytes: 16384, value_bytes: 16777216}
 # lists and counts only the keys of its own slots, and with "true" all keys.
 # redis_cluster: sharded
 
-# Pub/Sub messages of every database reach all regions, and not only those of homes (docs/homes.md).
-# pubsub: global
+# Pub/Sub messages reach all regions, unless this keeps those of databases without a home in theirs.
+# pubsub: regional

@@ -33,5 +33,5 @@ placements:
 # Redis databases 0 to 15 have a home that fails over. Database 16 is active-active.
 namespaces:
   default: {id: 1, placement: everywhere}
-  cache: {id: 2, placement: everywhere, policy: lww, allow_flush: true, database: 16}
+  cache: {id: 2, placement: everywhere, policy: lww, allow_flush: true, database: 16, merge: strict}
   db: {id: 100, placement: queues, databases: 0-15}

@@ -15,5 +15,5 @@ topology:
     queues: {id: 2, replicas: {us-east: 3, eu-west: 3, ap-south: 3}, home: us-east, survives: region}
   namespaces:
     default: {id: 1, placement: everywhere}
-    cache: {id: 2, placement: everywhere, policy: lww, allow_flush: true, database: 16}
+    cache: {id: 2, placement: everywhere, policy: lww, allow_flush: true, database: 16, merge: strict}
     db: {id: 100, placement: queues, databases: 0-15}

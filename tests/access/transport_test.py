@@ -131,7 +131,7 @@ regions:
 placements:
   all: {id: 1, replicas: {east: 2, west: 1}}
 namespaces:
-  default: {id: 1, placement: all, policy: lww}
+  default: {id: 1, placement: all, policy: lww, merge: loose}
 """
     # It runs a command with a hosts file that no other process sees.
     NAMED = "unshare -rm sh -c 'mount --bind hosts /etc/hosts && exec \"$@\"' -"

@@ -23,6 +23,7 @@ from tests.differential.home_generator import DATABASES, HomeGenerator
 from tests.differential.home_grammar import HOME_NAMES
 from tests.differential.player import Player, reference, state_steps
 from tests.differential.shrinker import shrunk
+from tests.harness import ROOT
 from tests.harness.layout import sample_topology
 from tests.harness.resp import Connection, leaves
 from tests.harness.sandbox import temporary_sandbox
@@ -97,9 +98,9 @@ def main():
     rounds = range(-(-told.commands // COMMANDS_PER_ROUND)) if told.round is None else [told.round]
 
     with contextlib.ExitStack() as stack:
-        topology = sample_topology("one-region-home" if told.home else "one-region")
-        topology = topology.replace("queues, databases:",
-                                    f"queues, notify_keyspace_events: {CLASSES}, databases:")
+        merged = (ROOT / "benchmarks/one-region-merged.yaml").read_text() + "merge: loose\n"
+        topology = merged if not told.home else sample_topology("one-region").replace(
+            "ordered, databases:", f"ordered, notify_keyspace_events: {CLASSES}, databases:")
         stack.enter_context(temporary_sandbox(told.bin, topology)).await_newest_format(60)
         nodes = [Connection.to_port(port) for port in PORTS]
         player = Player(nodes, stack.enter_context(reference()), DATABASES if told.home else 1)

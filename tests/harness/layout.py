@@ -65,12 +65,15 @@ def sample_topology(name: str) -> str:
 def topology_text(system: str, epoch: int | None, processes: Sequence[Process],
                   namespaces: Mapping[str, str], placements: Sequence[str] = (),
                   other_namespaces: Sequence[str] = (),
-                  settings: Sequence[str] = ("partitions: 16",)) -> str:
+                  settings: Sequence[str] = ("partitions: 16",),
+                  merge: str | None = "loose") -> str:
     """Every region stores the `namespaces`, which map names to their settings.
 
-    The last three arguments are whole lines, without their indentation.
+    The three arguments after them are whole lines, without their indentation. Releases before 0.6
+    read only a file without `merge`.
     """
-    lines = [f"system: {system}", *([f"epoch: {epoch}"] if epoch else []), *settings, "regions:"]
+    lines = [f"system: {system}", *([f"epoch: {epoch}"] if epoch else []), *settings,
+             *([f"merge: {merge}"] if merge else []), "regions:"]
     copies = []
     for number, region in enumerate(region_names(processes), 1):
         nodes = nodes_of(processes, region)

@@ -246,15 +246,15 @@ TEST(HomeSettingsTest, ARegionTakesAlongWhatOnlyItHoldsOnceThatHasNoNamespaces) 
   EXPECT_THAT(FileWithHome{"replicas: {}"}.Mistakes(), HasSubstr("at least one"));
 }
 
-TEST(HomeSettingsTest, OnlyTheSamplesNamedSoHaveAHomeAndThereItHasSixteenDatabases) {
-  for (const std::string name : {"one-node", "one-region", "five-nodes", "three-regions",
-                                 "one-region-home", "three-regions-home"}) {
+TEST(HomeSettingsTest, AllSamplesButTheSandboxHaveSixteenDatabasesInAHome) {
+  for (const std::string name :
+       {"one-node", "one-region", "five-nodes", "three-regions", "three-regions-home"}) {
     std::ifstream file(MERIDIAN_SOURCE_DIR "/config/topologies/" + name + ".yaml");
     const auto topology =
         std::get<Topology>(ParseTopology(std::string(std::istreambuf_iterator<char>(file), {})));
     const std::vector<const Namespace*> databases = DatabasesOf(topology);
     for (std::size_t number = 0; number < 16; ++number) {
-      EXPECT_EQ(topology.HomeOf(*databases.at(number)) != nullptr, name.ends_with("-home")) << name;
+      EXPECT_EQ(topology.HomeOf(*databases.at(number)) != nullptr, name != "three-regions") << name;
     }
     EXPECT_EQ(topology.HomeOf(*topology.FindNamespace("default")), nullptr) << name;
   }

@@ -1,9 +1,5 @@
-# One region of three nodes that replaces one Redis server as it is: databases 0 to 15 have a home,
-# so they have lists and streams, and any transaction or script is atomic.
-#
-# three-regions.yaml explains every field, and three-regions-home.yaml those of a home. The ports are
-# those of one-region.yaml, so only one of the two runs at a time.
-system: one-region-home
+# One region of three nodes whose Redis databases have no home, for benchmarks and tests of the ring.
+system: one-region
 epoch: 1
 partitions: 256
 
@@ -17,11 +13,10 @@ regions:
 
 placements:
   here: {id: 1, replicas: {us-east: 3}}
-  queues: {id: 2, replicas: {us-east: 3}, home: us-east}
 
-# A home serves only Redis clients, so HTTP and the C++ client use `default`.
 namespaces:
   default: {id: 1, placement: here, policy: siblings, durability: sync}
-  db: {id: 100, placement: queues, databases: 0-15}
+  packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 0
+  db: {id: 100, placement: here, databases: 1-15}
 
 limits: {key_bytes: 16384, value_bytes: 16777216}
