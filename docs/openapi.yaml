@@ -710,7 +710,7 @@ components:
       description: The counter
       content:
         application/json:
-          schema: {type: object, properties: {value: {type: integer, format: int64}, generation: {type: integer}}}
+          schema: {type: object, properties: {value: {type: number, description: an integer of 64 bits unless Redis has added a fraction}, generation: {type: integer}}}
     Removed:
       description: How many were removed, and where to go on
       content:

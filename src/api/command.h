@@ -49,10 +49,23 @@ struct RequestOptions {
   // Of the last answer to the same user, wherever that was; kNewSession begins one; empty: none.
   // Then the answer shows nothing older than what the user was shown or has written before.
   Bytes session{};
+  // In a Redis database, a value and the increments beside it are read and written as one number.
+  // A restore, and a reader that adds them up itself, asks for one of the two alone.
+  bool keeps_halves_apart = false;
 
   template <class Archive>
-  void serialize(Archive& archive) {
-    archive(level, replicas, timeout_ms, sloppy, begin_by_us, session);
+  void save(Archive& archive) const {
+    const auto flags =
+        static_cast<std::uint8_t>((sloppy ? 1U : 0U) | (keeps_halves_apart ? 2U : 0U));
+    archive(level, replicas, timeout_ms, flags, begin_by_us, session);
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    std::uint8_t flags = 0;
+    archive(level, replicas, timeout_ms, flags, begin_by_us, session);
+    codec::Require(flags < 4, "unknown option");
+    sloppy = (flags & 1U) != 0;
+    keeps_halves_apart = (flags & 2U) != 0;
   }
 };
 

@@ -1,6 +1,7 @@
 #include "crdt/context_token.h"
 
 #include "base/base64url.h"
+#include "base/hash.h"
 
 namespace meridian::crdt {
 namespace {
@@ -9,15 +10,27 @@ constexpr std::uint8_t kTokenVersion = 1;
 // A context of every actor that could plausibly exist; more is an attack on the decoder.
 constexpr std::size_t kTokenBytesMax = 64 * 1024;
 
+struct SumDigest {
+  Fixed64 digest;
+
+  bool empty() const { return digest.value == 0; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(digest);
+  }
+};
+
 struct Content {
   Fixed64 key_digest;
   Stamp stamp;
   Context context;
   std::optional<Dot> own;
+  SumDigest sum;
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(key_digest, stamp, context, own);
+    codec::Trailing(archive, sum);
   }
 };
 
@@ -28,9 +41,14 @@ Fixed64 DigestOf(const RowKey& key) {
 
 }  // namespace
 
+std::uint64_t DigestOfSum(ByteView text) {
+  return HashOf(text) | 1U;
+}
+
 Bytes SealToken(const ContextToken& token, const RowKey& key, const Signer& signer) {
-  Bytes sealed =
-      EncodeVersioned(kTokenVersion, Content{DigestOf(key), token.stamp, token.context, token.own});
+  Bytes sealed = EncodeVersioned(
+      kTokenVersion,
+      Content{DigestOf(key), token.stamp, token.context, token.own, {{token.sum_digest}}});
   EncodeTo(sealed, Fixed64{signer.Sign(sealed)});
   return ToBase64Url(sealed);
 }
@@ -51,7 +69,8 @@ Result<ContextToken> OpenToken(ByteView text, const RowKey& key, const Signer& s
   Result<Content> content = DecodeVersioned<Content>(kTokenVersion, signed_part);
   if (!content) return refuse("has an unknown format");
   if (content->key_digest != DigestOf(key)) return refuse("belongs to another key");
-  return ContextToken{std::move(content->context), content->stamp, content->own};
+  return ContextToken{std::move(content->context), content->stamp, content->own,
+                      content->sum.digest.value};
 }
 
 }  // namespace meridian::crdt

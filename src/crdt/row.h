@@ -36,6 +36,9 @@ namespace meridian::crdt {
 struct Lineage {
   Stamp era{};
   std::uint64_t deadline_ms = 0;  // It is 0 if there was none.
+  // This cell has added to a key whose writer knew of no TTL. So it ends with the key's era, even
+  // if it was written after the deadline.
+  bool ends_with_era = false;
 
   friend bool operator==(const Lineage&, const Lineage&) = default;
 };
@@ -118,11 +121,11 @@ void Row::save(Archive& archive) const {
     const auto at = std::ranges::lower_bound(entries, version.dot.actor, {}, &Dot::actor);
     MERIDIAN_CHECK(at != entries.end() && at->actor == version.dot.actor &&
                    at->sequence >= version.dot.sequence);
-    const auto [era, deadline_ms] = version.lineage;
+    const auto [era, deadline_ms, ends_with_era] = version.lineage;
     const auto flags =
         static_cast<std::uint8_t>((version.value ? 1U : 0U) | (version.expires_ms != 0 ? 2U : 0U) |
                                   (era.packed != 0 ? 4U : 0U) | (deadline_ms != 0 ? 8U : 0U) |
-                                  (version.is_header ? 16U : 0U));
+                                  (version.is_header ? 16U : 0U) | (ends_with_era ? 32U : 0U));
     archive(static_cast<std::uint64_t>(at - entries.begin()), at->sequence - version.dot.sequence,
             version.stamp, flags);
     if (version.value) archive(*version.value);
@@ -144,7 +147,7 @@ void Row::load(Archive& archive) {
     std::uint8_t flags = 0;
     Version version;
     archive(index, distance, version.stamp, flags);
-    codec::Require(index < entries.size() && flags < 32, "version is not of this row");
+    codec::Require(index < entries.size() && flags < 64, "version is not of this row");
     const Dot& entry = entries[index];
     codec::Require(!IsClosing(entry), "version of a closed actor");
     codec::Require(distance < entry.sequence, "version is below its actor's first");
@@ -164,6 +167,7 @@ void Row::load(Archive& archive) {
       codec::Require(version.lineage.deadline_ms != 0, "no deadline takes no flag");
     }
     version.is_header = (flags & 16U) != 0;
+    version.lineage.ends_with_era = (flags & 32U) != 0;
     codec::Require(version.value || !version.is_header, "header without a value");
     codec::Require(versions.empty() || versions.back().dot < version.dot, "versions out of order");
     versions.push_back(std::move(version));

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "api/home_backup.h"
+#include "local/coordinator/increments_beside.h"
 #include "node/home_backups/row_journals.h"
 #include "node/homes/home_order.h"
 #include "node/homes/home_service.h"
@@ -48,6 +49,8 @@ local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact step,
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {
   auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
   const topology::Namespace& space = *ring_.topology().FindNamespace(request.row.space);
+  const bool is_of_whole =
+      !write.options.keeps_halves_apart && local::JoinsIncrements(ring_, space.id);
   std::vector<ExpectedVersion> expected;
   if (HasEntityTags(write)) expected = OpenEntityTags(write.context, request.row, signer_);
   const ConditionalWrite conditional({space.policy, EpochMilliseconds(now.wall)},
@@ -58,6 +61,11 @@ local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, Ke
   order.keys = {request.row};
   if (!request.row.element.empty()) {
     order.keys.push_back(request.row.With(crdt::LifeElement(crdt::KindOf(request.row.element))));
+  }
+  if (is_of_whole) {
+    order.decide_on_more =
+        DecisionWithIncrements(conditional, order.keys, ring_, ordering_.minter());
+    return order;
   }
   order.decide = [conditional](const std::vector<crdt::Row>& rows) {
     return rows.size() > 1 ? conditional.Decide(rows[0], rows[1]) : conditional.Decide(rows[0]);

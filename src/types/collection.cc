@@ -20,6 +20,9 @@ void Entry::Add(const KeyView& view, const crdt::Element& name, ByteView element
   }
   if (name.IsCell()) return counter.Add(view, name, row);
   value = ReadRegister(view, element, row);
+  FieldTimers timers = view.TimersOfField(name.kind, row);
+  if (value.values.empty()) value.ttl_ms = timers.TtlMsAt(view.now_ms());
+  counter.SetTimers(std::move(timers));
   if (crdt::HasContexts(name.kind)) context = {row.context, value.latest, std::nullopt};
 }
 

@@ -20,7 +20,7 @@ using crdt::ElementOfName;
 // Returns the rows of the names from `from` up to, but without, `to`. An empty bound is open.
 ElementRange RowsBetween(Kind kind, ByteView from, ByteView to);
 
-// One member or field, put together from its rows in any order.
+// One member or field, put together from its rows. A field's timers must come before its cells.
 struct Entry {
   void Add(const KeyView& view, const crdt::Element& name, ByteView element, const crdt::Row& row);
   bool Exists() const { return !value.values.empty() || counter.Value(); }

@@ -17,7 +17,7 @@ void CounterValue::Add(const KeyView& view, ByteView element, const crdt::Row& r
   if (const auto owner = crdt::OwnerIn(element)) Add(view, crdt::KindOf(element), *owner, row);
 }
 
-std::int64_t& CounterValue::SumOf(std::uint64_t generation) {
+crdt::Amount& CounterValue::SumOf(std::uint64_t generation) {
   if (lowest_ && generation > lowest_->first) return sums_[generation];
   if (lowest_ && generation == lowest_->first) return lowest_->second;
   if (lowest_) sums_.insert(*lowest_);
@@ -25,23 +25,23 @@ std::int64_t& CounterValue::SumOf(std::uint64_t generation) {
 }
 
 void CounterValue::Add(const KeyView& view, Kind kind, ByteView owner, const crdt::Row& row) {
-  const auto add = [&](std::int64_t amount) {
-    std::int64_t& sum = SumOf(crdt::GenerationOf(owner));
-    sum = crdt::AddWithinBounds(sum, amount);
+  const auto add = [&](crdt::Amount amount) {
+    crdt::Amount& sum = SumOf(crdt::GenerationOf(owner));
+    sum = crdt::Plus(sum, amount).amount;
   };
   if (owner == crdt::kFoldOwner) {
     fold_ = view.ReadFold(kind, row);
-    if (view.ShowsSum(kind, fold_)) add(fold_.sum);
-  } else if (const CellState state = view.ReadCell(kind, row); state.is_visible) {
-    add(state.cell.Value());
+    if (view.ShowsSum(kind, fold_, timers_)) add(fold_.sum);
+  } else if (const CellState state = view.ReadCell(kind, row, timers_); state.is_visible) {
+    add(state.cell.Added());
   }
 }
 
-std::optional<std::int64_t> CounterValue::Value() const {
-  std::optional<std::int64_t> value;
+std::optional<crdt::Amount> CounterValue::Value() const {
+  std::optional<crdt::Amount> value;
   if (lowest_ && !fold_.Hides(lowest_->first)) value = lowest_->second;
   for (const auto& [generation, sum] : sums_) {
-    if (!fold_.Hides(generation)) value = crdt::AddWithinBounds(value.value_or(0), sum);
+    if (!fold_.Hides(generation)) value = crdt::Plus(value.value_or(0), sum).amount;
   }
   return value;
 }

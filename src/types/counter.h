@@ -32,26 +32,29 @@ class CounterValue {
  public:
   CounterValue() = default;
   // Stands for cells that were added up elsewhere.
-  explicit CounterValue(std::optional<std::int64_t> sum) {
+  explicit CounterValue(std::optional<crdt::Amount> sum) {
     if (sum) lowest_.emplace(0, *sum);
   }
 
+  // A field's timers apply to the cells that are added after this.
+  void SetTimers(FieldTimers timers) { timers_ = std::move(timers); }
   // The rows of one counter may come in any order.
   void Add(const KeyView& view, ByteView element, const crdt::Row& row);
   void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row) {
     Add(view, name.kind, name.owner, row);
   }
   // Returns nothing if every increment has been deleted or has expired.
-  std::optional<std::int64_t> Value() const;
+  std::optional<crdt::Amount> Value() const;
 
  private:
   void Add(const KeyView& view, Kind kind, ByteView owner, const crdt::Row& row);
-  std::int64_t& SumOf(std::uint64_t generation);
+  crdt::Amount& SumOf(std::uint64_t generation);
 
+  FieldTimers timers_;
   crdt::Fold fold_;
   // These are keyed by generation. Most counters have one, so the lowest is kept out of the map.
-  std::optional<std::pair<std::uint64_t, std::int64_t>> lowest_;
-  std::map<std::uint64_t, std::int64_t> sums_;
+  std::optional<std::pair<std::uint64_t, crdt::Amount>> lowest_;
+  std::map<std::uint64_t, crdt::Amount> sums_;
 };
 
 }  // namespace meridian::types

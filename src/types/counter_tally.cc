@@ -27,7 +27,7 @@ bool CounterTally::Suits(Kind kind) {
   return kind == Kind::kCounter || (crdt::HasFields(kind) && !crdt::HasScores(kind));
 }
 
-std::int64_t CounterTally::AmountIn(ByteView element, const crdt::Row& row) {
+crdt::Amount CounterTally::AmountIn(ByteView element, const crdt::Row& row) {
   std::vector<Content> contents;
   if (!view().Read(element, row, fold_, contents)) return 0;
   CounterValue alone;
@@ -36,7 +36,8 @@ std::int64_t CounterTally::AmountIn(ByteView element, const crdt::Row& row) {
 }
 
 void CounterTally::CountIn(ByteView element, const crdt::Row& row) {
-  const std::int64_t amount = AmountIn(element, row);
+  const auto [amount, fraction] = AmountIn(element, row);
+  fractions_ = crdt::Plus(fractions_, {0, fraction}).amount;
   std::uint64_t& total = amount < 0 ? subtracted_ : added_;
   total += MagnitudeOf(amount);
   has_overflowed_ = has_overflowed_ || total > INT64_MAX;
@@ -55,6 +56,7 @@ void CounterTally::CountIn(ByteView element, const crdt::Row& row) {
 void CounterTally::ForgetSumIfEmpty() {
   if (tally_.summary().count != 0) return;
   added_ = subtracted_ = 0;
+  fractions_ = {};
   has_overflowed_ = false;
 }
 
@@ -75,7 +77,8 @@ bool CounterTally::AdvanceTo(std::uint64_t now_ms) {
 // A new fold changes what all cells mean.
 bool CounterTally::Replace(ByteView element, const crdt::Row& before, const crdt::Row& after) {
   if (crdt::OwnerIn(element) == crdt::kFoldOwner) return false;
-  const std::int64_t amount = AmountIn(element, before);
+  const auto [amount, fraction] = AmountIn(element, before);
+  fractions_ = crdt::Minus(fractions_, {0, fraction}).amount;
   (amount < 0 ? subtracted_ : added_) -= MagnitudeOf(amount);
   CountIn(element, after);
   if (!tally_.ReplaceCell(element, before, after)) return false;
@@ -105,9 +108,11 @@ bool CounterTally::HasHeaderOf(const KeyView& view) const {
   return Encode(view.HeaderOf(kind_)) == Encode(this->view().HeaderOf(kind_));
 }
 
-std::optional<std::int64_t> CounterTally::Value() const {
+std::optional<crdt::Amount> CounterTally::Value() const {
   if (tally_.summary().count == 0) return std::nullopt;
-  return static_cast<std::int64_t>(added_) - static_cast<std::int64_t>(subtracted_);
+  const std::int64_t whole =
+      static_cast<std::int64_t>(added_) - static_cast<std::int64_t>(subtracted_);
+  return crdt::Plus(whole, fractions_).amount;
 }
 
 }  // namespace meridian::types

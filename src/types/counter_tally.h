@@ -1,4 +1,5 @@
-// The value of one counter, which follows changes of its cells, its header and the clock.
+// The value of one counter, which follows changes of its cells, its header and the clock. It knows
+// nothing of a field's timers, so it is of no use once one of them has passed.
 //
 //     CounterTally tally(view, Kind::kCounter);
 //     for each row in CellsOf(counter):  tally.Add(element, row);
@@ -38,13 +39,13 @@ class CounterTally {
   // A sum that may have met the end of 64 bits depends on the order of its cells, and is not known.
   bool HasValue() const { return !has_overflowed_; }
   // Returns nothing if every increment has been deleted or has expired.
-  std::optional<std::int64_t> Value() const;
+  std::optional<crdt::Amount> Value() const;
   Extent ExtentOf() const { return tally_.summary().ExtentOf(); }
   const Summary& summary() const { return tally_.summary(); }
   const KeyView& view() const { return tally_.view(); }
 
  private:
-  std::int64_t AmountIn(ByteView element, const crdt::Row& row);
+  crdt::Amount AmountIn(ByteView element, const crdt::Row& row);
   void CountIn(ByteView element, const crdt::Row& row);
   void ForgetSumIfEmpty();
 
@@ -53,6 +54,7 @@ class CounterTally {
   LastFold fold_;
   std::uint64_t added_ = 0;       // This is the sum of the positive cells.
   std::uint64_t subtracted_ = 0;  // This is the magnitude of the negative ones.
+  crdt::Amount fractions_{};      // This is the sum of what those two leave out.
   bool has_overflowed_ = false;
   // A cell whose versions differ changes its amount when one of them expires. No such version
   // expires between these instants.

@@ -30,6 +30,10 @@ void EntryReader::AddRegister(const KeyView& view, ByteView element, const crdt:
   const crdt::Row filtered = hides_any ? view.WithoutHidden(kind, row) : crdt::Row{};
   const crdt::Row& visible = hides_any ? filtered : row;
   const crdt::Version* const shown = FirstShown(type, visible, view.now_ms());
+  if (FieldTimers timers = view.TimersOfField(kind, row); !timers.empty()) {
+    ttl_ms_ = timers.TtlMsAt(view.now_ms());
+    counter_.SetTimers(std::move(timers));
+  }
   if (shown == nullptr) return;
   value_ = hides_any ? *std::ranges::find(row.versions, *shown)->value : *shown->value;
   if (crdt::HasMaxima(kind) && visible.versions.size() > 1)

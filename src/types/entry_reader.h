@@ -20,10 +20,10 @@ std::optional<ByteView> ShownValueIn(crdt::Policy policy, const crdt::Row& row,
 
 class EntryReader {
  public:
-  // The rows of one member or field may come in any order.
+  // The row of a field's value must come before its cells.
   void Add(const KeyView& view, ByteView element, const crdt::Row& row);
   // Replaces whatever cells were added by their known sum.
-  void SetCount(std::optional<std::int64_t> sum) { counter_ = CounterValue(sum); }
+  void SetCount(std::optional<crdt::Amount> sum) { counter_ = CounterValue(sum); }
   // Returns nothing if the rows show nothing. The reader is then ready for another entry.
   std::optional<Item> Take();
 

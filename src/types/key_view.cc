@@ -22,10 +22,22 @@ bool KeyView::Read(ByteView element, const crdt::Row& row, LastFold& last,
   const Kind kind = crdt::KindOf(element);
   const std::optional<ByteView> owner = crdt::OwnerIn(element);
   if (!owner) return false;
-  if (!crdt::IsCell(kind, *owner)) return ReadValues(element, row, contents);
+  if (!crdt::IsCell(kind, *owner)) {
+    if (!crdt::HasValues(kind) || !crdt::HasTimers(row)) {
+      last.timed_field.clear();
+      return ReadValues(element, row, contents);
+    }
+    last.timed_field = element;
+    last.timers = TimersOfField(kind, row);
+    crdt::Row timed = row;
+    std::erase_if(timed.versions,
+                  [&](const crdt::Version& one) { return one.is_header && Hides(kind, one); });
+    return ReadValues(element, timed, contents);
+  }
   const ByteView counter = CounterOf(element, *owner);
   if (*owner == crdt::kFoldOwner) {
-    last = {Bytes(counter), ReadFold(kind, row)};
+    last.counter = counter;
+    last.fold = ReadFold(kind, row);
     if (!last.fold.HasSum()) return false;
     contents.push_back(ContentOf(kind, {last.fold.last_ms << 16}, last.fold.lineage));
   } else {
@@ -34,7 +46,10 @@ bool KeyView::Read(ByteView element, const crdt::Row& row, LastFold& last,
     if (top == nullptr) return false;
     contents.push_back(ContentOf(kind, top->stamp, top->lineage));
   }
-  return contents.back().deadline_ms > now_ms_;
+  Content& content = contents.back();
+  if (counter == last.timed_field)
+    content.own_expiry_ms = crdt::OrZero(last.timers.DeadlineOf(content.stamp, content.lineage));
+  return std::min(content.deadline_ms, crdt::OrNoDeadline(content.own_expiry_ms)) > now_ms_;
 }
 
 bool KeyView::ReadValues(ByteView element, const crdt::Row& row,
@@ -48,7 +63,8 @@ bool KeyView::ReadValues(ByteView element, const crdt::Row& row,
       continue;
     }
     contents.push_back(ContentOf(kind, version.stamp, version.lineage));
-    contents.back().own_expiry_ms = version.expires_ms;
+    contents.back().own_expiry_ms =
+        element.empty() ? version.expires_ms : crdt::ExpiryOf(row, version);
     hides_any = hides_any || contents.back().deadline_ms <= now_ms_;
   }
   if (contents.empty()) return false;
@@ -81,7 +97,7 @@ crdt::Row KeyView::WithoutHidden(Kind kind, crdt::Row row) const {
 }
 
 // Of several tries of one increment the earliest decides, so a retry never outlives its key.
-CellState KeyView::ReadCell(Kind kind, const crdt::Row& row) const {
+CellState KeyView::ReadCell(Kind kind, const crdt::Row& row, const FieldTimers& timers) const {
   CellState state;
   std::uint64_t top_n = 0;
   const std::uint64_t horizon_ms = HeaderOf(kind).life.HorizonAt(now_ms_);
@@ -106,7 +122,8 @@ CellState KeyView::ReadCell(Kind kind, const crdt::Row& row) const {
     if (one && one->n < top_n) state.cell.Merge({0, 0, one->n, one->sum});
   }
   if (!state.cell.IsLive()) state.top = nullptr;
-  state.is_visible = state.top != nullptr && !Hides(kind, *state.top);
+  state.is_visible = state.top != nullptr && !Hides(kind, *state.top) &&
+                     timers.DeadlineOf(state.top->stamp, state.top->lineage) > now_ms_;
   return state;
 }
 

@@ -5,8 +5,9 @@
 //     view.Add(MemberElement("milk"), row)        false if the member has expired or was deleted
 //
 // A row alone does not say whether it is visible. A header holds the timers and the delete mark of
-// a whole set, map or counter, and a fold row replaces a counter's old cells. Both sort before the
-// rows that they govern, so one forward pass is enough. Other readers call SetHeader first.
+// a whole set, map or counter, a field's row holds the timers of its cells, and a fold row replaces
+// a counter's old cells. All sort before the rows that they govern, so one forward pass is enough.
+// Other readers call SetHeader first.
 //
 // Quorum requests, the sequencer, listings, garbage collection and restores all ask this class.
 
@@ -22,6 +23,7 @@
 #include "crdt/types/fold.h"
 #include "crdt/types/header.h"
 #include "crdt/types/types.h"
+#include "types/field_timers.h"
 
 namespace meridian::types {
 
@@ -49,10 +51,12 @@ struct CellState {
   bool is_visible = false;
 };
 
-// The last fold that a forward pass has met.
+// The last fold that a forward pass has met, and the last field with timers.
 struct LastFold {
   Bytes counter;
   crdt::Fold fold;
+  Bytes timed_field{};
+  FieldTimers timers{};
 };
 
 class KeyView {
@@ -100,12 +104,19 @@ class KeyView {
   }
   bool HidesAny(Kind kind, const crdt::Row& row) const;
   crdt::Row WithoutHidden(Kind kind, crdt::Row row) const;
+  // Takes the row of a field's value. The result is empty unless that has timers.
+  FieldTimers TimersOfField(Kind kind, const crdt::Row& row) const {
+    return crdt::HasValues(kind) && crdt::HasTimers(row) ? FieldTimers(WithoutHidden(kind, row))
+                                                         : FieldTimers();
+  }
   // The result points into `row`.
-  CellState ReadCell(Kind kind, const crdt::Row& row) const;
+  CellState ReadCell(Kind kind, const crdt::Row& row, const FieldTimers& timers = {}) const;
   // A mark that has a version of the fold deletes what that version knew to be complete.
   crdt::Fold ReadFold(Kind kind, const crdt::Row& row) const;
-  bool ShowsSum(Kind kind, const crdt::Fold& fold) const {
-    return fold.HasSum() && !HasExpired(kind, {fold.last_ms << 16}, fold.lineage);
+  bool ShowsSum(Kind kind, const crdt::Fold& fold, const FieldTimers& timers = {}) const {
+    const crdt::Stamp stamp{fold.last_ms << 16};
+    return fold.HasSum() && !HasExpired(kind, stamp, fold.lineage) &&
+           timers.DeadlineOf(stamp, fold.lineage) > now_ms_;
   }
 
  private:

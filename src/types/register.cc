@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "types/sorted_set.h"
+
 namespace meridian::types {
 namespace {
 
@@ -41,6 +43,7 @@ RegisterValue ReadRegister(const KeyView& view, ByteView element, const crdt::Ro
   RegisterValue read = ValueIn(view.TypeOf(element), visible, view.now_ms());
   if (crdt::HasMaxima(kind) && read.values.size() > 1)
     read.values = {MaximaOf(visible, view.now_ms())};
+  if (crdt::HasScores(kind) && HasScoreRules(visible)) read.values = {Bytes(SetScoreIn(visible))};
   return read;
 }
 

@@ -18,6 +18,20 @@ Bytes ElementOf(Kind kind, ByteView name) {
   return crdt::IsCollection(kind) ? crdt::ElementOfName(kind, name) : crdt::FirstOf(kind);
 }
 
+void OpenKey::AddUpTo(Kind kind, ByteView name, ByteView sum) {
+  if (!crdt::IsCollection(kind)) return Replace(sum, State().expires_in_ms);
+  Put(kind, name, sum, Find(kind, name).value_or(Item{}).ttl_ms);
+}
+
+void OpenKey::ExpireField(Kind kind, ByteView name, std::uint64_t ttl_ms) {
+  if (const std::optional<Item> field = Find(kind, name))
+    Put(kind, name, Bytes(field->text()), ttl_ms);
+}
+
+void OpenKey::PutScore(ByteView name, ByteView score, ScoreRule) {
+  Put(kRankedKind, name, score, 0);
+}
+
 bool OpenKey::Exists() {
   return AnyKind([&](Kind kind) { return Shows(kind); });
 }

@@ -27,6 +27,7 @@
 #include "base/time.h"
 #include "crdt/types/new_end.h"
 #include "types/key_state.h"
+#include "types/sorted_set.h"
 #include "types/string.h"
 
 namespace meridian::types {
@@ -83,6 +84,13 @@ class OpenKey {
   // These two delete whatever the key holds, and the first puts a string in its place.
   virtual void Replace(ByteView value, std::uint64_t ttl_ms) = 0;
   virtual void Erase() = 0;
+
+  // The next three let concurrent commands merge. A key that has one order writes a plain value.
+  // Takes a string or field to this number by an increment, and keeps its TTL.
+  virtual void AddUpTo(Kind kind, ByteView name, ByteView sum);
+  // Requires a field that is shown.
+  virtual void ExpireField(Kind kind, ByteView name, std::uint64_t ttl_ms);
+  virtual void PutScore(ByteView name, ByteView score, ScoreRule replaces);
 
   virtual bool Exists();
   virtual bool Has(Shape shape);

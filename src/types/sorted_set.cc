@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <tuple>
 
 #include "base/double_text.h"
 #include "types/register.h"
@@ -9,8 +10,15 @@
 namespace meridian::types {
 namespace {
 
-double ScoreOfAmount(std::int64_t amount) {
-  return std::bit_cast<double>(amount);
+constexpr char kReplacesLower = '>';
+constexpr char kReplacesHigher = '<';
+
+bool HasRule(ByteView stored) {
+  return stored.starts_with(kReplacesLower) || stored.starts_with(kReplacesHigher);
+}
+
+double ScoreOfAmount(crdt::Amount amount) {
+  return std::bit_cast<double>(amount.whole);
 }
 
 // A sum that stays finite cannot turn an infinite score into NaN.
@@ -21,14 +29,46 @@ std::int64_t FiniteAmount(double score) {
 
 }  // namespace
 
-std::int64_t AddAmounts(Kind kind, std::int64_t one, std::int64_t other) {
-  if (kind != Kind::kSortedSet) return crdt::AddWithinBounds(one, other);
+crdt::Amount AddAmounts(Kind kind, crdt::Amount one, crdt::Amount other) {
+  if (kind != Kind::kSortedSet) return crdt::Plus(one, other).amount;
   return FiniteAmount(ScoreOfAmount(one) + ScoreOfAmount(other));
 }
 
-std::int64_t AmountOfCell(Kind kind, const crdt::Cell& cell) {
-  if (kind != Kind::kSortedSet) return cell.Value();
+crdt::Amount AmountOfCell(Kind kind, const crdt::Cell& cell) {
+  if (kind != Kind::kSortedSet) return cell.Added();
   return FiniteAmount(ScoreOfAmount(cell.sum) - ScoreOfAmount(cell.sum0));
+}
+
+Bytes StoredScore(ByteView text, ScoreRule replaces) {
+  if (replaces == ScoreRule::kAny) return Bytes(text);
+  return (replaces == ScoreRule::kLower ? kReplacesLower : kReplacesHigher) + Bytes(text);
+}
+
+bool HasScoreRules(const crdt::Row& row) {
+  return std::ranges::any_of(row.versions, [](const crdt::Version& version) {
+    return version.HasClientValue() && HasRule(*version.value);
+  });
+}
+
+ByteView SetScoreIn(const crdt::Row& visible) {
+  std::vector<const crdt::Version*> sets;
+  for (const crdt::Version& version : visible.versions) {
+    if (version.HasClientValue()) sets.push_back(&version);
+  }
+  std::ranges::sort(sets, {},
+                    [](const crdt::Version* one) { return std::tie(one->stamp, one->dot); });
+  ByteView best;
+  for (const crdt::Version* const set : sets) {
+    const ByteView stored = *set->value;
+    const ByteView text = stored.substr(HasRule(stored) ? 1 : 0);
+    const auto is_better = [&] {
+      const double score = DoubleIn(text).value_or(0);
+      const double before = DoubleIn(best).value_or(0);
+      return stored.front() == kReplacesLower ? score > before : score < before;
+    };
+    if (best.empty() || !HasRule(stored) || is_better()) best = text;
+  }
+  return best;
 }
 
 void Score::Add(const KeyView& view, const crdt::Element& name, ByteView element,
@@ -45,7 +85,7 @@ void Score::Add(const KeyView& view, const crdt::Element& name, ByteView element
 }
 
 std::optional<double> Score::Increments() const {
-  std::optional<std::int64_t> sum;
+  std::optional<crdt::Amount> sum;
   for (const auto& [owner, amount] : amounts_) {
     if (fold_.Hides(crdt::GenerationOf(owner))) continue;
     sum = AddAmounts(Kind::kSortedSet, sum.value_or(0), amount);

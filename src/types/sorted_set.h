@@ -3,6 +3,9 @@
 //
 //     z"ada" [register "10"]   z"ada"+A [cell 2.5]   z"ada"+B [cell 1]       ada: 13.5
 //
+// ZADD GT and LT put ">" or "<" before the text. Concurrent scores apply in the order of their
+// stamps, and such a one only if it is better than the score before it.
+//
 // Cells are summed in row order and then added to the register, so all regions get the same double,
 // and folding the oldest cells does not change it.
 
@@ -23,8 +26,19 @@ inline std::int64_t AmountOfScore(double score) {
 }
 
 // Both stay within the range of the kind's numbers.
-std::int64_t AddAmounts(Kind kind, std::int64_t one, std::int64_t other);
-std::int64_t AmountOfCell(Kind kind, const crdt::Cell& cell);
+crdt::Amount AddAmounts(Kind kind, crdt::Amount one, crdt::Amount other);
+crdt::Amount AmountOfCell(Kind kind, const crdt::Cell& cell);
+
+// Which of the scores that were set concurrently a new one replaces.
+enum class ScoreRule : std::uint8_t { kAny, kLower, kHigher };
+
+// Returns the value for a member's register.
+Bytes StoredScore(ByteView text, ScoreRule replaces);
+// Whether a score in this member's register may count although another was set later.
+bool HasScoreRules(const crdt::Row& row);
+// Returns the text of the score that the register's versions come to. Requires that one has a
+// value.
+ByteView SetScoreIn(const crdt::Row& visible);
 
 // One member's score, put together from its rows in any order.
 class Score {
@@ -40,7 +54,7 @@ class Score {
 
   std::optional<double> last_set_;
   crdt::Fold fold_;
-  std::map<Bytes, std::int64_t> amounts_;  // These are keyed by owner.
+  std::map<Bytes, crdt::Amount> amounts_;  // These are keyed by owner.
 };
 
 }  // namespace meridian::types

@@ -17,6 +17,23 @@ bool IsStored(const crdt::Row& row) {
   return !row.context.empty() || !row.versions.empty();
 }
 
+// Bounds do not tell whether a cell that no timer reaches ends with its era.
+bool MayEndWithEra(const VersionGroup& group, const crdt::Header& header) {
+  const crdt::Stamp era = group.bounds.front().lowest_era;
+  return header.EndOfEra(era) != crdt::kNoDeadline ||
+         std::ranges::any_of(header.timers, [&](const crdt::Timer& timer) {
+           return timer.era >= era && timer.deadline_ms != crdt::kNoDeadline;
+         });
+}
+
+void NoteOwnExpiry(Summary& summary, std::uint64_t expiry_ms) {
+  if (expiry_ms > summary.as_of_ms) {
+    summary.next_own_expiry_ms = std::min(summary.next_own_expiry_ms, expiry_ms);
+  } else {
+    summary.last_expiry_ms = std::max(summary.last_expiry_ms, expiry_ms);
+  }
+}
+
 }  // namespace
 
 ByteView EntryOf(ByteView element) {
@@ -105,11 +122,11 @@ bool Tally::CountIn(ByteView element, const crdt::Row& row, LastFold& last) {
     if (content.deadline_ms > all.longest_ms) all.with_longest = 0;
     all.longest_ms = std::max(all.longest_ms, content.deadline_ms);
     if (content.deadline_ms == all.longest_ms) ++all.with_longest;
-    if (content.own_expiry_ms > all.as_of_ms) {
-      all.next_own_expiry_ms = std::min(all.next_own_expiry_ms, content.own_expiry_ms);
-    } else {
-      all.last_expiry_ms = std::max(all.last_expiry_ms, content.own_expiry_ms);
-    }
+    NoteOwnExpiry(all, content.own_expiry_ms);
+  }
+  // A change of a field's timers does not read all the cells that they reach.
+  if (element == last.timed_field) {
+    for (const crdt::Timer& timer : last.timers.timers()) NoteOwnExpiry(all, timer.deadline_ms);
   }
   return shows;
 }
@@ -128,17 +145,24 @@ bool Tally::CountOut(ByteView element, const crdt::Row& row, LastFold& last) {
   return shows;
 }
 
-// A fold governs all cells, and a score is their sum. Any other change needs only the fold, and to
-// know whether some other cell keeps the field visible.
+// A fold governs all cells, and so do a field's timers once they have passed. A score is their sum.
+// Any other change needs only those two rows, and to know whether some other cell keeps the field
+// visible.
 bool Tally::ReadEntry(ByteView element, const crdt::Row& after, const RowScanner& scan,
                       std::map<Bytes, crdt::Row>& rows) {
   const ByteView entry = EntryOf(element);
-  const bool needs_all = crdt::HasScores(kind_) || element.substr(entry.size()) == crdt::kFoldOwner;
+  const auto ends_cells = [&](const crdt::Row& row) {
+    return view_.TimersOfField(kind_, row).HasAnyPassed(view_.now_ms());
+  };
+  const bool needs_all =
+      crdt::HasScores(kind_) || element.substr(entry.size()) == crdt::kFoldOwner ||
+      (element == entry && (ends_cells(rows.at(Bytes(element))) || ends_cells(after)));
   LastFold fold;
   bool has_visible = false;
   const auto read = [&](const ElementRange& range, std::size_t rows_max) {
     scan(range, [&](ByteView name, const crdt::Row& row) {
       rows.try_emplace(Bytes(name), row);
+      if (name == entry && crdt::HasTimers(row)) view_.Read(name, row, fold, contents_);
       const bool is_other_cell = name != element && name != entry;
       has_visible = !needs_all && is_other_cell && view_.Read(name, row, fold, contents_);
       if (has_visible) last_visible_ = name;
@@ -273,6 +297,10 @@ bool Tally::SetHeader(const crdt::Row& life, const crdt::SeenVector& seen) {
   if (expired.latest_ms > summary_.as_of_ms) return false;
   summary_.last_expiry_ms = std::max(summary_.last_expiry_ms, expired.latest_ms);
   if (visible.IsEmpty()) return true;
+  if (summary_.has_cells && visible.latest_ms == crdt::kNoDeadline &&
+      MayEndWithEra(summary_.visible, view_.HeaderOf(kind_))) {
+    return false;
+  }
   if (visible.latest_ms <= summary_.as_of_ms) {
     ExpireAll(visible.latest_ms);
     return true;

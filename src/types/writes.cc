@@ -84,11 +84,11 @@ crdt::Lineage WriteRules::Inherit(const Extent& extent, crdt::Stamp stamp, Write
 Bytes WriteRules::OwnCellOf(Bytes element,
                             const std::function<const crdt::Row&(const Bytes&)>& find) const {
   const crdt::Row& first_row = find(element);
-  const CellState first = view_.ReadCell(kind_, first_row);
+  const CellState first = view_.ReadCell(kind_, first_row, timers_);
   if (first.is_visible) return element;
   Bytes other = element + kSecondCellSuffix;
   const crdt::Row& second_row = find(other);
-  const CellState second = view_.ReadCell(kind_, second_row);
+  const CellState second = view_.ReadCell(kind_, second_row, timers_);
   if (second.is_visible) return other;
   if (first.top == nullptr) return element;
   return second.top == nullptr || second.top->stamp < first.top->stamp ? other : element;
@@ -96,7 +96,7 @@ Bytes WriteRules::OwnCellOf(Bytes element,
 
 crdt::Version WriteRules::CellAfter(const crdt::Row& held, crdt::CellWrite write, crdt::Stamp stamp,
                                     crdt::Lineage lineage) const {
-  const CellState state = view_.ReadCell(kind_, held);
+  const CellState state = view_.ReadCell(kind_, held, timers_);
   crdt::Cell cell = state.cell;
   if (write.is_delete) {
     cell.Merge({write.reached.n, write.reached.sum, write.reached.n, write.reached.sum});

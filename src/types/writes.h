@@ -37,13 +37,22 @@ Extent ExtentOfValue(const crdt::Row& row, std::uint64_t now_ms);
 class WriteRules {
  public:
   // `view` must outlive this object. For a value, its header is what crdt::TimersOf returns.
-  WriteRules(const KeyView& view, Kind kind) : view_(view), kind_(kind) {}
+  // A write into a field's cell needs the field's timers.
+  WriteRules(const KeyView& view, Kind kind, FieldTimers timers = {})
+      : view_(view), kind_(kind), timers_(std::move(timers)) {}
 
   // A write must be stamped above this, or a slow clock would put it into an earlier creation.
   crdt::Stamp FloorOf(const Extent& extent) const {
     return std::max(header().Latest(), extent.latest);
   }
   crdt::Lineage Inherit(const Extent& extent, crdt::Stamp stamp, Writer writer) const;
+  // Whether an increment with this lineage must end with a TTL of which its writer has not heard.
+  // Its reply is not 1, so its client sets no TTL itself. This needs Capability::kCommutingUpdates.
+  bool EndsWithEra(const Extent& extent, crdt::Lineage lineage) const {
+    return extent.exists && lineage.deadline_ms == 0 &&
+           header().EndOfEra(lineage.era) == crdt::kNoDeadline &&
+           !timers_.HasAnyPassed(view_.now_ms());
+  }
 
   // Returns the row in which an owner counts. `element` is its first; an expired one is kept for as
   // long as possible, because another region may have lengthened the TTL in time.
@@ -71,6 +80,7 @@ class WriteRules {
 
   const KeyView& view_;
   Kind kind_;
+  FieldTimers timers_;
 };
 
 // A mark deletes a large map's counters without writing their rows. If a concurrent write replaces

@@ -36,6 +36,14 @@ constexpr RestoredValue kRestoredValues[] = {
     {"pfadd seen a b c", "pfadd seen d e f g h i j k l m n o p", "pfcount seen", "16"},
     {"pfadd covered a b c", "set covered oops", "pfcount covered", "3"},
     {"pfadd daily a\nexpire daily 9000", "expire daily 500", "expire daily 8000 gt", "0"},
+    {"set price 10\nincrbyfloat price 0.5", "incrbyfloat price 1.25", "get price", "10.5"},
+    {"set whole 10", "incrbyfloat whole 0.5", "get whole", "10"},
+    {"incrby paid 10", "incrbyfloat paid -0.5", "get paid", "10"},
+    {"set timed 10\nincr timed", "expire timed 500", "ttl timed", "-1"},
+    {"hincrbyfloat bill net 2.5", "hincrbyfloat bill net 1", "hget bill net", "2.5"},
+    {"hincrby quota n 5\nhexpire quota 9000 fields 1 n", "hset quota n 1",
+     "hpersist quota fields 1 n", "1"},
+    {"zadd best gt 9 ada", "zadd best gt 12 ada", "zscore best ada", "9"},
     {"incr gone", "del gone", "exists gone", "0"},
 };
 

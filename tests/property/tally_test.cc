@@ -24,6 +24,13 @@ crdt::Lineage DrawLineage(Random& random) {
           random.OneIn(2) ? 0 : random.Between(2, 20)};
 }
 
+// Half of the cells that carry no deadline end with their era.
+crdt::Lineage DrawCellLineage(Random& random) {
+  crdt::Lineage lineage = DrawLineage(random);
+  lineage.ends_with_era = lineage.deadline_ms == 0 && random.OneIn(2);
+  return lineage;
+}
+
 crdt::Header DrawHeader(Random& random) {
   crdt::Header header;
   if (random.OneIn(4)) header.life = {{random.Between(1, 5)}, random.Between(6, 20)};
@@ -129,6 +136,7 @@ class TalliedMap {
           Encode(crdt::Fold{9, 9, 9, amount, random_.Between(1, 12), 0, DrawLineage(random_)});
     } else if (is_cell) {
       version.value = crdt::EncodeCell({random_.Between(1, 3), amount, random_.Below(2), 0});
+      version.lineage = DrawCellLineage(random_);
     } else if (kind_ == Kind::kMap && random_.OneIn(5)) {
       version.expires_ms = random_.Between(2, 20);
     }
@@ -144,6 +152,11 @@ class TalliedMap {
     crdt::Row after;
     for (std::uint64_t versions = random_.Below(3); versions > 0; --versions) {
       after.versions.push_back(DrawVersion(!owner.empty(), owner == "F"));
+    }
+    // A field's timers are of the map's latest era, so they last as long as the map does.
+    if (kind_ == Kind::kMap && owner.empty() && random_.OneIn(3)) {
+      after.versions.push_back(
+          {{}, DrawStamp(random_), Encode(DrawHeader(random_)), 0, {{UINT64_MAX}}, true});
     }
     const auto scan = [&](const ElementRange& range, const RowVisitor& visit) {
       for (auto at = rows_.lower_bound(range.from); at != rows_.end() && at->first < range.to;
@@ -240,14 +253,15 @@ class TalliedCounter {
     crdt::Row row;
     for (std::uint64_t versions = random_.OneIn(8) ? 2 : 1; versions > 0; --versions) {
       const std::int64_t amount = static_cast<std::int64_t>(random_.Below(200)) - 100;
-      crdt::Cell cell{random_.Between(1, 3), amount, random_.Below(2), 1};
+      crdt::Cell cell{
+          random_.Between(1, 3), {amount, random_.Below(crdt::Amount::kOne)}, random_.Below(2), 1};
       if (random_.OneIn(8)) cell.ended = {1, 2, random_.Between(1, 20)};
       const crdt::Fold fold{9, 9, 9, amount, random_.Between(1, 12), 0, DrawLineage(random_)};
       row.versions.push_back({{kTallyActor, ++minted_},
                               DrawStamp(random_),
                               is_fold ? Encode(fold) : crdt::EncodeCell(cell),
                               0,
-                              DrawLineage(random_)});
+                              DrawCellLineage(random_)});
     }
     return row;
   }

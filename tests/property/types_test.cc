@@ -111,6 +111,32 @@ RC_GTEST_PROP(CounterLaws, EachIncrementCountsOnceUnlessADeleteHadSeenIt, ()) {
   }
 }
 
+Amount AnyAmount() {
+  return {*rc::gen::inRange<std::int64_t>(-9, 10),
+          *rc::gen::inRange<std::uint64_t>(0, 8) * (Amount::kOne / 8)};
+}
+
+RC_GTEST_PROP(CounterLaws, AmountsAddUpInAnyOrder, ()) {
+  const Amount a = AnyAmount(), b = AnyAmount(), c = AnyAmount();
+  RC_ASSERT(Plus(Plus(a, b).amount, c).amount == Plus(Plus(c, b).amount, a).amount);
+  RC_ASSERT(Minus(Plus(a, b).amount, b).amount == a);
+}
+
+RC_GTEST_PROP(CounterLaws, CellsWithFractionsMergeInAnyOrder, ()) {
+  const auto any_cell = [] {
+    return Cell{*rc::gen::inRange<std::uint64_t>(0, 3), AnyAmount(),
+                *rc::gen::inRange<std::uint64_t>(0, 3), AnyAmount()};
+  };
+  const auto merged = [](Cell one, const Cell& other) {
+    one.Merge(*DecodeCell(EncodeCell(other)));
+    return one;
+  };
+  const Cell a = any_cell(), b = any_cell(), c = any_cell();
+  RC_ASSERT(merged(a, b) == merged(b, a));
+  RC_ASSERT(merged(merged(a, b), c) == merged(a, merged(b, c)));
+  RC_ASSERT(merged(a, a) == a);
+}
+
 RC_GTEST_PROP(OrSetLaws, AMemberIsThereWhileAnAddWasNotSeenByARemove, ()) {
   const Bytes member = "member";
   std::array<Replica, kReplicas> replicas;

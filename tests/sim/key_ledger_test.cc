@@ -104,12 +104,16 @@ class LedgerRun {
     std::uint64_t told_ms = kNoDeadline;
     std::optional<crdt::SeenVector> created_after{};
     bool is_removed = false;
+    std::uint16_t counted_in = 0;  // This is the region, if it is an increment.
+    // That region knew only this when it last added to the existing count.
+    std::optional<crdt::SeenVector> counted_on_after{};
   };
   struct Expiry {
     Kind kind;
     std::uint64_t deadline_ms;
     std::uint64_t at_ms;
     crdt::SeenVector knew;
+    crdt::SeenVector with_itself;
   };
 
   void ChangeLinks() {
@@ -220,7 +224,19 @@ class LedgerRun {
   }
 
   void NoteExpiry(std::uint16_t region, std::uint64_t deadline_ms, const crdt::SeenVector& knew) {
-    for (const Kind kind : kinds_) expiries_.push_back({kind, deadline_ms, LatestMs(region), knew});
+    for (const Kind kind : kinds_)
+      expiries_.push_back({kind, deadline_ms, LatestMs(region), knew, SeenIn(region)});
+  }
+
+  // The last write is an increment. A plain one cannot tell whether it has created the key.
+  void NoteIncrement(std::uint16_t region, const crdt::SeenVector& knew) {
+    writes_.back().counted_in = region;
+    if (writes_.back().created_after || writes_.back().told_ms != kNoDeadline) return;
+    for (Write& write : writes_) {
+      if (write.counted_in == region && write.kind == writes_.back().kind &&
+          !write.counted_on_after && !write.created_after)
+        write.counted_on_after = knew;
+    }
   }
 
   void SetTtl(std::uint16_t region, std::uint64_t ttl_ms) {
@@ -247,9 +263,11 @@ class LedgerRun {
                                                : crdt::CounterElement();
     api::KeyCommand command = api::Increment{RedisRegions::On(element), std::stoll(token)};
     if (kind == Kind::kSet) command = api::Put{RedisRegions::On(element), {}, {}};
+    const crdt::SeenVector knew = SeenIn(region);
     ASSERT_EQ(regions_.Ask(region, command).status, api::Status::kOk);
     story_ += "a plain write of " + token;
     writes_.push_back({kind, false, regions_.NowMs(region), told_ms});
+    if (kind != Kind::kSet) NoteIncrement(region, knew);
   }
 
   void Add(std::uint16_t region, Kind kind, bool sets, bool creates, std::uint64_t ttl_ms) {
@@ -272,16 +290,21 @@ class LedgerRun {
                 left_ms < 0 ? kNoDeadline : now_ms + static_cast<std::uint64_t>(left_ms)};
     if (creates) write.created_after = knew;
     writes_.push_back(write);
+    if (kind != Kind::kSet && !write.may_lose) NoteIncrement(region, knew);
     if (ttl_ms != 0 && !sets) NoteExpiry(region, now_ms + ttl_ms, SeenIn(region));
   }
 
   // A write must stay until the deadline that it was told, or that of an EXPIRE which can reach it.
-  // An EXPIRE that knew no more than the key's creator is one of an earlier key.
+  // An EXPIRE that knew no more than the key's creator is one of an earlier key. A count ends
+  // with a TTL of which its region has not heard, however late it was added to.
   std::uint64_t PromisedUntil(const Write& write) const {
     std::uint64_t until_ms = write.told_ms;
     for (const Expiry& expiry : expiries_) {
       const bool is_earlier = write.created_after && write.created_after->Covers(expiry.knew);
-      const bool is_late = write.at_ms > std::max(expiry.deadline_ms, expiry.at_ms) + kSlackMs;
+      const bool is_unheard =
+          write.counted_on_after && !write.counted_on_after->Covers(expiry.with_itself);
+      const bool is_late =
+          !is_unheard && write.at_ms > std::max(expiry.deadline_ms, expiry.at_ms) + kSlackMs;
       if (expiry.kind == write.kind && !is_earlier && !is_late)
         until_ms = std::min(until_ms, expiry.deadline_ms);
     }
@@ -294,7 +317,7 @@ class LedgerRun {
     story_ += "\nsync";
     for (std::uint16_t region = 1; region <= 3; ++region) {
       std::int64_t tokens = 0;
-      for (const Kind kind : {Kind::kRegister, Kind::kCounter, Kind::kSet, Kind::kMap})
+      for (const Kind kind : {Kind::kRegister, Kind::kSet, Kind::kMap})
         tokens += TokensShown(region, kind);
       if (is_mortal_) {
         ASSERT_NE(regions_.Say(region, "TTL k"), "-1") << "immortal" << story_;

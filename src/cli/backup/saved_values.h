@@ -23,6 +23,7 @@ struct SavedValue {
   // Redis reads a number as a register plus a counter. This is the index of the other of the two,
   // which is listed without values if the backup lacks it.
   std::optional<std::size_t> other_half{};
+  bool is_sum = false;  // It stands for both of them.
 };
 
 // Returns those of `key`, or of all keys in the namespace if it is empty.

@@ -1,6 +1,6 @@
 #include "crdt/types/cell.h"
 
-#include <limits>
+#include <algorithm>
 #include <tuple>
 
 #include "base/codec.h"
@@ -18,21 +18,23 @@ struct LongCell {
   }
 };
 
+bool HasFractions(const Cell& cell) {
+  return cell.sum.fraction != 0 || cell.sum0.fraction != 0;
+}
+
+struct FractionalCell {
+  Cell cell;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(cell, cell.ended, cell.sum.fraction, cell.sum0.fraction);
+    codec::Require(
+        HasFractions(cell) && std::max(cell.sum.fraction, cell.sum0.fraction) < Amount::kOne,
+        "a cell's fractions are out of range");
+  }
+};
+
 }  // namespace
-
-std::int64_t AddWithinBounds(std::int64_t one, std::int64_t other) {
-  std::int64_t sum = 0;
-  if (!__builtin_add_overflow(one, other, &sum)) return sum;
-  return one < 0 ? std::numeric_limits<std::int64_t>::min()
-                 : std::numeric_limits<std::int64_t>::max();
-}
-
-std::int64_t Cell::Value() const {
-  std::int64_t value = 0;
-  if (!__builtin_sub_overflow(sum, sum0, &value)) return value;
-  return sum < 0 ? std::numeric_limits<std::int64_t>::min()
-                 : std::numeric_limits<std::int64_t>::max();
-}
 
 void Cell::Merge(const Cell& other) {
   ended = std::max(ended, other.ended);
@@ -44,14 +46,16 @@ void Cell::Merge(const Cell& other) {
 }
 
 Bytes EncodeCell(const Cell& cell) {
+  if (HasFractions(cell)) return Encode(FractionalCell{cell});
   return cell.ended.n == 0 ? Encode(cell) : Encode(LongCell{cell});
 }
 
 Result<Cell> DecodeCell(ByteView bytes) {
   if (Result<Cell> cell = Decode<Cell>(bytes)) return cell;
-  const Result<LongCell> whole = Decode<LongCell>(bytes);
-  if (!whole) return whole.failure();
-  return whole->cell;
+  if (const Result<LongCell> ended = Decode<LongCell>(bytes)) return ended->cell;
+  const Result<FractionalCell> fractional = Decode<FractionalCell>(bytes);
+  if (!fractional) return fractional.failure();
+  return fractional->cell;
 }
 
 }  // namespace meridian::crdt

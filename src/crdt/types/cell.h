@@ -13,6 +13,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "crdt/types/amount.h"
 
 namespace meridian::crdt {
 
@@ -31,13 +32,15 @@ struct EndedPart {
 };
 
 struct Cell {
-  std::uint64_t n = 0;    // increments of the owner
-  std::int64_t sum = 0;   // their total
-  std::uint64_t n0 = 0;   // of these, covered by deletes
-  std::int64_t sum0 = 0;  // their total
-  EndedPart ended{};      // stored behind the rest, and only if there is one
+  std::uint64_t n = 0;   // increments of the owner
+  Amount sum{};          // their total
+  std::uint64_t n0 = 0;  // of these, covered by deletes
+  Amount sum0{};         // their total
+  EndedPart ended{};     // stored behind the rest, and only if there is one
 
-  std::int64_t Value() const;
+  // Returns what was added that no delete has covered. Value rounds that down.
+  Amount Added() const { return Minus(sum, sum0).amount; }
+  std::int64_t Value() const { return Added().whole; }
   // Whether anything was added that no delete has covered.
   bool IsLive() const { return n > n0; }
   // The higher of each half.
@@ -46,19 +49,16 @@ struct Cell {
   friend bool operator==(const Cell&, const Cell&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(n, sum, n0, sum0);
+    archive(n, sum.whole, n0, sum0.whole);
   }
 };
 
 // What is to be made of a cell.
 struct CellWrite {
-  std::int64_t by = 0;     // of the owner's next increment, if `reached` says nothing
+  Amount by{};             // of the owner's next increment, if `reached` says nothing
   Cell reached;            // at least this: an increment that brings its place, or a delete
   bool is_delete = false;  // covers `reached`
 };
-
-// The sum as far as 64 bits go: a counter stays at its end rather than jump to the other.
-std::int64_t AddWithinBounds(std::int64_t one, std::int64_t other);
 
 Bytes EncodeCell(const Cell& cell);
 Result<Cell> DecodeCell(ByteView bytes);

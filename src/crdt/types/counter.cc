@@ -13,7 +13,7 @@ Cell CellAfter(const Row& held, const CellWrite& write) {
     cell.Merge(write.reached);
   } else {
     ++cell.n;
-    cell.sum = AddWithinBounds(cell.sum, write.by);
+    cell.sum = Plus(cell.sum, write.by).amount;
   }
   return cell;
 }

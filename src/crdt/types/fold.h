@@ -13,6 +13,7 @@
 #include <cstdint>
 
 #include "crdt/row.h"
+#include "crdt/types/amount.h"
 
 namespace meridian::crdt {
 
@@ -27,7 +28,7 @@ struct Fold {
   std::uint64_t closed = 0;
   std::uint64_t complete = 0;
   std::uint64_t folded = 0;
-  std::int64_t sum = 0;       // of what was folded
+  Amount sum{};               // of what was folded
   std::uint64_t last_ms = 0;  // the latest stamp in the sum; 0: nothing is in it
   std::uint64_t deleted = 0;  // a value that `complete` had
   Lineage lineage{};          // Timers treat the sum as a version with this lineage and `last_ms`.
@@ -44,18 +45,23 @@ struct Fold {
   void Merge(const Fold& other);
 
   friend bool operator==(const Fold&, const Fold&) = default;
-  // A lineage is stored behind the rest, and only if there is one.
+  // A lineage and then a fraction are stored behind the rest, as far as there are any.
   template <class Archive>
   void save(Archive& archive) const {
-    archive(closed, complete, folded, sum, last_ms, deleted);
-    if (lineage != Lineage{}) archive(lineage.era, lineage.deadline_ms);
+    archive(closed, complete, folded, sum.whole, last_ms, deleted);
+    if (lineage != Lineage{} || sum.fraction != 0) archive(lineage.era, lineage.deadline_ms);
+    if (sum.fraction != 0) archive(sum.fraction);
   }
   template <class Archive>
   void load(Archive& archive) {
-    archive(closed, complete, folded, sum, last_ms, deleted);
+    archive(closed, complete, folded, sum.whole, last_ms, deleted);
     if (archive.empty()) return;
     archive(lineage.era, lineage.deadline_ms);
-    codec::Require(lineage != Lineage{}, "an empty lineage is not stored");
+    if (archive.empty())
+      return codec::Require(lineage != Lineage{}, "an empty lineage is not stored");
+    archive(sum.fraction);
+    codec::Require(sum.fraction != 0 && sum.fraction < Amount::kOne,
+                   "a fold's fraction is out of range");
   }
 };
 

@@ -53,7 +53,16 @@ std::uint64_t Header::DeadlineOf(Stamp stamp, Lineage lineage) const {
     deadline_ms = is_replaced ? std::max(deadline_ms, timer.deadline_ms) : timer.deadline_ms;
     is_replaced = true;
   }
-  return deadline_ms;
+  const bool is_late = lineage.ends_with_era && !is_replaced && deadline_ms == kNoDeadline;
+  return is_late ? EndOfEra(lineage.era) : deadline_ms;
+}
+
+std::uint64_t Header::EndOfEra(Stamp era) const {
+  std::uint64_t last_ms = expired != TimerReach{} && era <= expired.era ? kLongAgo : 0;
+  for (const Timer& timer : timers) {
+    if (era <= timer.era) last_ms = std::max(last_ms, timer.deadline_ms);
+  }
+  return OrNoDeadline(last_ms);
 }
 
 Stamp Header::Latest() const {

@@ -7,8 +7,8 @@
 // versions of its era or below, so the old key's timer above leaves the tea alone. Timers and marks
 // destroy nothing: readers judge by their own clock, and garbage collection comes later.
 //
-// A set, map or counter keeps its header in the row of its life (crdt/element.h). A value keeps it
-// in its own row, so a get reads one row. Concurrent headers are united.
+// A set, map or counter keeps its header in the row of its life (crdt/element.h). A value or a
+// field keeps it in its own row, so a get reads one row. Concurrent headers are united.
 
 #pragma once
 
@@ -65,6 +65,9 @@ struct Header {
   // Returns the deadline of a version that no mark has deleted. The first timer that reaches it in
   // time replaces the deadline that it carries, and further ones only lengthen that.
   std::uint64_t DeadlineOf(Stamp stamp, Lineage lineage) const;
+  // Returns the last deadline that this era or a later one was given, or kNoDeadline. A version
+  // that ends with its era has this if no timer reaches it.
+  std::uint64_t EndOfEra(Stamp era) const;
   // Returns the deadline before any timer. A version of format 2 takes it from the life.
   std::uint64_t CarriedBy(Stamp stamp, Lineage lineage) const;
   // New versions must be stamped above this.

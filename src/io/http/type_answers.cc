@@ -64,8 +64,13 @@ Told TellCount(const api::ClientAnswer& answer) {
     const char* const end = digits.data() + digits.size();
     std::int64_t value = 0;
     const auto parsed = std::from_chars(digits.data(), end, value);
-    if (parsed.ec != std::errc() || parsed.ptr != end) return Damaged();
-    told.body["value"] = value;
+    if (parsed.ec == std::errc() && parsed.ptr == end) {
+      told.body["value"] = value;
+    } else if (const std::optional<double> decimal = DoubleIn(digits)) {
+      told.body["value"] = *decimal;
+    } else {
+      return Damaged();
+    }
   }
   told.body["generation"] = answer.generation;
   AddExpiry(told.body, answer.expires_in_ms);

@@ -18,6 +18,7 @@ bool IsSameStep(const crdt::Fold& a, const crdt::Fold& b) {
 void FoldSweep::Begin(Line line, const Held& held) {
   view_ = {{}, line.passed_ms};
   view_.SetHeader(kind(), held.life);
+  timers_ = view_.TimersOfField(kind(), held.field);
   const crdt::Fold fold = view_.ReadFold(kind(), held.fold);
   pass_ = {.is_everywhere = IsSameStep(fold, expected_),
            .fold = fold,
@@ -27,12 +28,12 @@ void FoldSweep::Begin(Line line, const Held& held) {
   pass_.summed.sum = 0;
   pass_.summed.last_ms = 0;
   pass_.summed.lineage = {};
-  if (view_.ShowsSum(kind(), fold)) AddToSum(fold.sum, {fold.last_ms << 16}, fold.lineage);
+  if (view_.ShowsSum(kind(), fold, timers_)) AddToSum(fold.sum, {fold.last_ms << 16}, fold.lineage);
 }
 
 // Everybody holds all the parts by now, so each later timer reaches all of them, whatever their
 // eras.
-void FoldSweep::AddToSum(std::int64_t amount, crdt::Stamp stamp, crdt::Lineage lineage) {
+void FoldSweep::AddToSum(crdt::Amount amount, crdt::Stamp stamp, crdt::Lineage lineage) {
   const std::uint64_t deadline_ms = view_.HeaderOf(kind()).DeadlineOf(stamp, lineage);
   pass_.is_mixed |= pass_.deadline_ms != 0 && pass_.deadline_ms != deadline_ms;
   pass_.deadline_ms = deadline_ms;
@@ -50,7 +51,7 @@ std::uint64_t FoldSweep::ClosableBelow() const {
 void FoldSweep::OnRow(ByteView element, const crdt::Row& row, Writes& writes) {
   const std::uint64_t generation = crdt::GenerationOf(element.substr(counter_.size()));
   if (generation == 0) return;
-  const types::CellState state = view_.ReadCell(kind(), row);
+  const types::CellState state = view_.ReadCell(kind(), row, timers_);
   if (state.cell.n == 0) return;  // it was erased
   if (generation < pass_.fold.folded) {
     pass_.has_folded_cells = true;

@@ -46,13 +46,14 @@ class FoldSweep final : public Sweep {
   };
   std::uint64_t ClosableBelow() const;
   crdt::Kind kind() const { return crdt::KindOf(counter_); }
-  void AddToSum(std::int64_t amount, crdt::Stamp stamp, crdt::Lineage lineage);
+  void AddToSum(crdt::Amount amount, crdt::Stamp stamp, crdt::Lineage lineage);
   crdt::Fold NextStep(const Held& held);
 
   Bytes counter_;
   FoldOptions options_;
   crdt::Fold expected_;  // as it was before the line began
   types::KeyView view_;  // It is of the instant that every clock has passed.
+  types::FieldTimers timers_;
   Pass pass_;
 };
 

@@ -6,6 +6,7 @@
 #include "base/fail_stop.h"
 #include "crdt/types/header.h"
 #include "crdt/types/types.h"
+#include "types/sorted_set.h"
 
 namespace meridian::local {
 
@@ -19,6 +20,8 @@ bool IsLww(const topology::Topology& topology, const Bytes& storage_key) {
 const crdt::Version* WinnerOverOthers(const topology::Topology& topology, const Bytes& storage_key,
                                       const crdt::Row& row) {
   if (std::ranges::count_if(row.versions, &crdt::Version::HasClientValue) < 2) return nullptr;
+  const bool is_score = crdt::HasScores(crdt::KindOf(crdt::ElementOf(storage_key)));
+  if (is_score && types::HasScoreRules(row)) return nullptr;  // An earlier score may be the best.
   return IsLww(topology, storage_key) ? crdt::LwwRegister::WinnerOf(row) : nullptr;
 }
 

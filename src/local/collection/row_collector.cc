@@ -32,6 +32,12 @@ bool HasAllOf(const crdt::SeenVector& cut, const crdt::SeenVector& seen,
   });
 }
 
+bool MayGetTimers(const topology::Ring& ring, ByteView storage_key) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  return element.empty() ||
+         (crdt::HasValues(crdt::KindOf(element)) && ring.Supports(Capability::kCommutingUpdates));
+}
+
 }  // namespace
 
 void RowCollector::Collect(crdt::PartitionKey key, std::vector<crdt::Dot>& dead,
@@ -167,7 +173,8 @@ bool RowCollector::NeedsLaterLine(crdt::PartitionKey key, const Expiry& expiry,
                                   const Bytes& storage_key) const {
   return expiry.dot.actor != Actor{} &&
          expiry.expires_ms >= replica_.log().SettledOf(key).passed_ms &&
-         crdt::ElementOf(storage_key).empty() && IsLww(replica_.ring().topology(), storage_key);
+         MayGetTimers(replica_.ring(), storage_key) &&
+         IsLww(replica_.ring().topology(), storage_key);
 }
 
 RowCollector::Fate RowCollector::HideOne(crdt::PartitionKey key, const Expiry& expiry,
@@ -185,7 +192,7 @@ bool RowCollector::HideIn(crdt::PartitionKey key, const Expiry& expiry, const By
   const bool is_of_row = dot.actor == Actor{};
   std::optional<crdt::Row> row = stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
   if (!row) return true;
-  if (crdt::ElementOf(storage_key).empty() && crdt::HasTimers(*row)) {
+  if (!crdt::KindOfLife(crdt::ElementOf(storage_key)) && crdt::HasTimers(*row)) {
     const bool is_rid = HideBesideTimers(key, storage_key, *row);
     return (!on_due_ || on_due_(storage_key, *row, expiry.expires_ms)) && is_rid;
   }
@@ -217,7 +224,7 @@ bool RowCollector::HideVersion(crdt::PartitionKey key, const Bytes& storage_key,
     return false;
   }
   const bool would_hide = winner == nullptr && IsLww(replica_.ring().topology(), storage_key);
-  const bool may_get_timers = crdt::ElementOf(storage_key).empty();
+  const bool may_get_timers = MayGetTimers(replica_.ring(), storage_key);
   if (would_hide && !HasAllLosers(key, *row.Find(dot), may_get_timers)) return false;
   const crdt::Row before = row;
   std::erase_if(row.versions, [&](const crdt::Version& version) { return version.dot == dot; });

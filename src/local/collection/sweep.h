@@ -22,7 +22,8 @@ class Sweep {
   // What the key holds now.
   struct Held {
     crdt::Row life;
-    crdt::Row fold;  // of the counter that is swept
+    crdt::Row fold;     // of the counter that is swept
+    crdt::Row field{};  // This is the row of the value, if that counter is a field.
   };
   virtual ~Sweep() = default;
 

@@ -5,6 +5,8 @@
 //
 // Replicas erase a value by themselves when its own TTL has run out and no timer has lengthened it.
 // For everything else in such a row, the partition's sweeper writes one ordinary delete.
+//
+// A field's timers also hide its cells. Those are deleted first, and the timers a line later.
 
 #pragma once
 
@@ -35,8 +37,16 @@ class TimerSweeper final : public Part {
 
  private:
   crdt::PartitionKey PartitionOf(const crdt::RowKey& key) const;
-  bool IsSettled(crdt::PartitionKey partition, const crdt::Row& row) const;
-  void Sweep(Moment now, const crdt::RowKey& key);
+  static std::uint64_t EndOf(ByteView element, const crdt::Row& row);
+  bool IsSettled(const crdt::RowKey& key, const crdt::Row& row) const;
+  // Returns a field's fold, and those of its cells that count anything or are not everywhere yet.
+  // They are named by their elements.
+  std::vector<StoredRow> OpenCellsOf(const crdt::RowKey& field, std::size_t& cells_read);
+  // Deletes those that the field's timers have ended. Returns whether the timers are still needed.
+  bool SweepCells(Moment now, const crdt::RowKey& field, const crdt::Row& row,
+                  const std::vector<StoredRow>& cells);
+  void Sweep(Moment now, const crdt::RowKey& key, const std::vector<StoredRow>& cells);
+  void Write(Moment now, PutOrder order);
 
   Replica& replica_;
   Coordinator& coordinator_;

@@ -153,8 +153,10 @@ std::optional<Sweep::Held> TypeSweeper::HeldOf(const Task& task) {
       crdt::KindOfLife(key.element)
           ? crdt::Row{}
           : replica_.TryRead(key.With(key.element + Bytes(crdt::kFoldOwner)), key.token());
-  if (!life || !fold) return std::nullopt;
-  return Sweep::Held{*life, *fold};
+  const auto field =
+      crdt::HasValues(crdt::KindOf(key.element)) ? replica_.TryRead(key, key.token()) : crdt::Row{};
+  if (!life || !fold || !field) return std::nullopt;
+  return Sweep::Held{*life, *fold, *field};
 }
 
 void TypeSweeper::Await(Task task) {
@@ -223,6 +225,7 @@ bool TypeSweeper::IsInMemory(const crdt::RowKey& key, const Bytes& from, std::si
     replica_.RehearseHeader(StorageKey(key));
     if (!crdt::KindOfLife(key.element)) {
       replica_.RehearseRead(key.With(key.element + Bytes(crdt::kFoldOwner)));
+      if (crdt::HasValues(crdt::KindOf(key.element))) replica_.RehearseRead(key);
     }
     OrStop(Skim(turn_, {Column::kData, std::max(first, from), end, rows}));
   };

@@ -4,6 +4,7 @@
 
 #include "api/global_quorum.h"
 #include "crdt/sole_value.h"
+#include "local/coordinator/increments_beside.h"
 #include "local/hints/stand_ins.h"
 
 namespace meridian::local {
@@ -42,6 +43,7 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
   PendingGet get{QuorumOfGet(ring_, order), std::move(outcome), token,
                  now.monotonic + order.timeout, order.timeout / kStepsPerTimeout};
   get.sloppy = order.sloppy;
+  get.increments = order.increments;
   get.list = ring_.ListOf(ring_.PartitionOfToken(order.key.placement, token));
   ReadOwn(get);
   const auto pending = gets_.emplace(id, std::move(get)).first;
@@ -56,21 +58,35 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
 void GetCoordinator::Rehearse(const GetOrder& order, Token token) {
   if (ring_.ListOf(ring_.PartitionOfToken(order.key.placement, token))->IsPrimary(self())) {
     crdt::Row scratch;
-    replica_.Look(crdt::StorageKey(order.key, token), scratch);
+    const crdt::Row* const own = replica_.Look(crdt::StorageKey(order.key, token), scratch);
+    if (own != nullptr && AsksIncrements(order.increments, order.key.element, *own))
+      MayHoldIncrements(replica_, order.key);
   } else {
     hints_.Rehearse(order.key);
   }
 }
 
+// Most values are no numbers, and a get of one reads nothing else.
+bool GetCoordinator::AsksIncrements(IncrementsWanted wanted, ByteView element,
+                                    const crdt::Row& own) const {
+  return wanted == IncrementsWanted::kAlways ||
+         (wanted == IncrementsWanted::kBesideNumber &&
+          IsOpenToIncrements(element, own, replica_.summaries().NowMs()));
+}
+
 void GetCoordinator::ReadOwn(PendingGet& get) {
   const crdt::RowKey& key = get.outcome.key;
+  get.asks_increments = get.increments != IncrementsWanted::kNever;
   if (get.list->IsPrimary(self())) {
     // A copy that cannot be read, or is being filled, is none; one more peer is asked instead. Nor
     // is one that will not be durable before a full disk has room.
     if (replica_.Lacks(ring_.PartitionOfToken(key.placement, get.token))) return;
     if (replica_.WaitsForRoom(replica_.DurabilityOf(crdt::RowHash(key, get.token)))) return;
     std::optional<crdt::Row> own = replica_.TryRead(key, get.token);
-    if (own) Record(get, self(), std::move(*own));
+    if (!own) return;
+    get.asks_increments = AsksIncrements(get.increments, key.element, *own);
+    get.outcome.may_have_increments |= get.asks_increments && MayHoldIncrements(replica_, key);
+    Record(get, self(), std::move(*own));
     return;
   }
   if (!get.sloppy || replica_.WaitsForRoom(hints_.DurabilityOf(get.token))) return;
@@ -109,9 +125,11 @@ void GetCoordinator::AskFirst(Moment now, std::uint64_t id, PendingGet& get) {
 void GetCoordinator::AskPrimary(Moment now, std::uint64_t id, PendingGet& get, NodeId node) {
   const auto place = std::ranges::find(get.list->nodes, node) - get.list->nodes.begin();
   get.asked |= std::uint64_t{1} << place;
-  turn_.Send(ring_.Process(node),
-             Pack(ReadRow{id, get.outcome.key, get.quorum.answers() > 0,
-                          RequestDeadline::Until(now.monotonic, get.deadline)}));
+  turn_.Send(ring_.Process(node), Pack(ReadRow{id,
+                                               get.outcome.key,
+                                               get.quorum.answers() > 0,
+                                               RequestDeadline::Until(now.monotonic, get.deadline),
+                                               {get.asks_increments}}));
 }
 
 void GetCoordinator::HedgeGet(Moment now, std::uint64_t id, PendingGet& get) {
@@ -182,6 +200,7 @@ void GetCoordinator::OnRowRead(Moment now, NodeId from, RowRead read) {
   hedge_.Answered(now.monotonic, from, read.id);
   const auto get = gets_.find(read.id);
   if (get == gets_.end()) return;
+  get->second.outcome.may_have_increments |= read.has_increments.is_set;
   Record(get->second, from, std::move(read.row));
   SettleGet(now, get);
 }
@@ -191,6 +210,7 @@ void GetCoordinator::OnRowDigest(Moment now, NodeId from, const RowDigest& read)
   const auto get = gets_.find(read.id);
   if (get == gets_.end() || get->second.quorum.answers() == 0) return;
   PendingGet& pending = get->second;
+  pending.outcome.may_have_increments |= read.has_increments.is_set;
   if (pending.quorum.RecordDigest(from, read.digest.value)) {
     SettleGet(now, get);
     return;
@@ -277,6 +297,10 @@ bool GetCoordinator::SettleGet(Moment now, GetMap::iterator get) {
   } else {
     outcome.row = pending.quorum.merged();
     outcome.token = TokenOfRow(outcome.row);
+    // This node's text has turned out to be replaced, and nobody was asked.
+    if (pending.increments == IncrementsWanted::kBesideNumber && !pending.asks_increments)
+      outcome.may_have_increments =
+          IsOpenToIncrements({}, outcome.row, EpochMilliseconds(now.wall));
     // What others showed is durable there, so the answer need not wait for a repair of this copy.
     if (pending.quorum.HasAnswerOf(self())) {
       outcome.after = std::max(replica_.DurabilityOf(crdt::RowHash(outcome.key, pending.token)),

@@ -96,6 +96,8 @@ class GetCoordinator {
     Duration step{};
     int steps = 0;
     bool sloppy = false;
+    IncrementsWanted increments = IncrementsWanted::kNever;
+    bool asks_increments = false;
     const topology::PreferenceList* list = nullptr;
     std::uint64_t asked = 0;  // primaries, by their place in the list
     std::size_t bytes = 0;    // counted in bytes_
@@ -106,6 +108,8 @@ class GetCoordinator {
 
   void AskRegions(Moment now, std::uint64_t id, const PendingGet& get);
   NodeId self() const { return {ring_.self().number}; }
+  // `own` is this node's row.
+  bool AsksIncrements(IncrementsWanted wanted, ByteView element, const crdt::Row& own) const;
   void ReadOwn(PendingGet& get);
   void AskFirst(Moment now, std::uint64_t id, PendingGet& get);
   void AskStandIns(Moment now, std::uint64_t id, PendingGet& get);

@@ -82,6 +82,9 @@ struct PutOrder {
   }
 };
 
+// When a get also finds out whether there are increments beside the value (increments_beside.h).
+enum class IncrementsWanted : std::uint8_t { kNever, kBesideNumber, kAlways };
+
 struct GetOrder {
   Ticket ticket;
   crdt::RowKey key;
@@ -91,6 +94,7 @@ struct GetOrder {
   bool sloppy = true;               // hints of fallbacks count
   std::vector<RegionId> also_in{};  // and a quorum in each of these other regions
   bool in_majority = false;         // and in a majority of the placement's regions
+  IncrementsWanted increments = IncrementsWanted::kNever;
 };
 
 enum class OutcomeStatus : std::uint8_t {
@@ -122,6 +126,7 @@ struct Outcome {
   bool sloppy = true;             // as the order said
   std::vector<RegionId> missing;  // regions that a get waited for in vain
   BatchId after;                  // the answer shows a row that waits for this batch; 0: nothing
+  bool may_have_increments = false;  // Only a get that wanted to know sets this.
 };
 
 }  // namespace meridian::local

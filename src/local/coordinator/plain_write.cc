@@ -2,7 +2,10 @@
 
 #include <forward_list>
 
+#include "local/coordinator/increments_beside.h"
 #include "local/replica/local_rows.h"
+#include "types/string.h"
+#include "types/tally.h"
 
 namespace meridian::local {
 namespace {
@@ -25,12 +28,27 @@ PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& ord
   if (!AddsToKey(order)) return;
   extent_ = rows.GlanceAt(order.key, kind_, view_);
   const auto* const edit = order.As<CellEdit>();
-  if (edit == nullptr || edit->target != CellEdit::Target::kOwn) return;
+  if (edit == nullptr) return;
+  may_end_with_era_ = replica.ring().Supports(Capability::kCommutingUpdates);
+  if (JoinsIncrements(replica.ring(), order.key.space)) ReadValueBeside(rows, order.key);
+  if (edit->target != CellEdit::Target::kOwn) return;
   std::forward_list<crdt::Row> found;
   const auto find = [&](const Bytes& cell) -> const crdt::Row& {
     return found.emplace_front(rows.Find(order.key.With(cell)));
   };
   order.key.element = Rules().OwnCellOf(order.key.element, std::cref(find));
+}
+
+// An increment gets the TTL of the number that it is added to.
+void PlainWrite::ReadValueBeside(LocalRows& rows, const crdt::RowKey& cell) {
+  if (kind_ != crdt::Kind::kCounter) {
+    timers_ = view_.TimersOfField(kind_, rows.Find(cell.With(Bytes(types::EntryOf(cell.element)))));
+    return;
+  }
+  const crdt::Row value = rows.Find(cell.With({}));
+  const crdt::Version* const shown = crdt::LastWriteIn(value, view_.now_ms());
+  if (shown != nullptr && types::AmountIn(*shown->value))
+    extent_.Merge(types::ExtentOfValue(value, view_.now_ms()));
 }
 
 bool PlainWrite::Judge(const crdt::Row& held, const PutOrder& order) {
@@ -58,8 +76,9 @@ crdt::Stamp PlainWrite::Complete(const crdt::Row& held, PutOrder& order, crdt::S
   } else if (const auto* const end = order.As<crdt::NewEnd>()) {
     next = rules.HeaderAfter({extent_, false, end->expires_ms}, stamp);
   } else if (const auto* const cell = order.As<CellEdit>()) {
-    next = rules.CellAfter(held, cell->write, stamp,
-                           rules.Inherit(extent_, stamp, types::Writer::kPlain));
+    crdt::Lineage lineage = rules.Inherit(extent_, stamp, types::Writer::kPlain);
+    lineage.ends_with_era = may_end_with_era_ && rules.EndsWithEra(extent_, lineage);
+    next = rules.CellAfter(held, cell->write, stamp, lineage);
   } else if (order.As<KeptEnd>() != nullptr) {
     order.expires_ms = crdt::OrZero(extent_.deadline_ms);
     return stamp;

@@ -12,6 +12,8 @@
 
 namespace meridian::local {
 
+class LocalRows;
+
 class PlainWrite {
  public:
   // A plain put or delete of a value needs none of this.
@@ -29,11 +31,14 @@ class PlainWrite {
   crdt::Stamp Complete(const crdt::Row& held, PutOrder& order, crdt::Stamp stamp) const;
 
  private:
-  types::WriteRules Rules() const { return {view_, kind_}; }
+  void ReadValueBeside(LocalRows& rows, const crdt::RowKey& cell);
+  types::WriteRules Rules() const { return {view_, kind_, timers_}; }
 
   crdt::Kind kind_;
   types::KeyView view_;
   types::Extent extent_;
+  types::FieldTimers timers_;
+  bool may_end_with_era_ = false;
 };
 
 }  // namespace meridian::local

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "local/coordinator/increments_beside.h"
 #include "local/coordinator/range_page.h"
 #include "local/replica/row_digest.h"
 
@@ -54,9 +55,11 @@ void ReplicaServer::OnReadRow(ProcessId from, const ReadRow& read, bool has_begu
   }
   std::optional<crdt::Row> row = replica_.TryRead(read.key, token);
   if (!row) return;  // the asker turns to others; the audit mends this copy
+  const TrailingFlag has_increments{read.asks_increments.is_set &&
+                                    MayHoldIncrements(replica_, read.key)};
   turn_.Send(from,
-             read.digest ? Pack(RowDigest{read.id, {DigestOf(*row)}})
-                         : Pack(RowRead{read.id, std::move(*row)}),
+             read.digest ? Pack(RowDigest{read.id, {DigestOf(*row)}, has_increments})
+                         : Pack(RowRead{read.id, std::move(*row), has_increments}),
              after);
 }
 

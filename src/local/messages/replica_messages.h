@@ -56,6 +56,17 @@ struct ReplicateAck {
   }
 };
 
+// The last field of a message. It takes no bytes unless it is set, which needs format 6.
+struct TrailingFlag {
+  bool is_set = false;
+
+  bool empty() const { return !is_set; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(is_set);
+  }
+};
+
 // Answered by RowRead, or by RowDigest if that will do for the asker.
 struct ReadRow {
   static constexpr std::uint8_t kNumber = 2;
@@ -65,10 +76,12 @@ struct ReadRow {
   crdt::RowKey key;
   bool digest = false;
   RequestDeadline deadline;
+  TrailingFlag asks_increments{};  // The answer is to say whether there are any beside this value.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, key, digest, deadline);
+    codec::Trailing(archive, asks_increments);
   }
 };
 
@@ -90,10 +103,12 @@ struct RowRead {
 
   std::uint64_t id = 0;
   crdt::Row row;  // with an empty context when there is none
+  TrailingFlag has_increments{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, row);
+    codec::Trailing(archive, has_increments);
   }
 };
 
@@ -104,10 +119,12 @@ struct RowDigest {
 
   std::uint64_t id = 0;
   Fixed64 digest;
+  TrailingFlag has_increments{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, digest);
+    codec::Trailing(archive, has_increments);
   }
 };
 

@@ -18,6 +18,7 @@ constexpr Duration kTimeOfAFullBatch = std::chrono::milliseconds(20);
 
 RangeDecision BatchRun::Decide(Moment now, const BatchOrder& order, bool has_waited) {
   if (order.decide_locally) return order.decide_locally(now, rows_, has_waited);
+  if (order.decide_on_more) return order.decide_on_more(now, rows_);
   RangeDecision decided;
   decided.keys = order.keys;
   for (const crdt::RowKey& key : order.keys) decided.before.push_back(rows_.Find(key));
@@ -38,7 +39,9 @@ void BatchRun::RehearseWrites(Moment now, const BatchOrder& order, const RangeDe
   for (const BatchWrite& write : decided.decision.writes) {
     const crdt::RowKey& key = decided.keys[write.key];
     replica_.RehearseApply(key);
-    if (order.decide_locally || !write.value || key.element.empty()) continue;
+    if (order.decide_locally || write.key >= order.keys.size() || !write.value ||
+        key.element.empty())
+      continue;
     rows_.GlanceAt(key, crdt::KindOf(key.element), ViewOf(now, key));
   }
 }
@@ -82,7 +85,8 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
     const std::size_t place = write.key;
     const crdt::RowKey& key = decided.keys[place];
     const crdt::Row& before = decided.before[place];
-    if (tells_rows && write.value && !key.element.empty()) JoinEra(now, key, before, write);
+    if (tells_rows && place < order.keys.size() && write.value && !key.element.empty())
+      JoinEra(now, key, before, write);
     MintedRow minted = MintRow(now, replica_, clock_, key, before, std::move(write));
     outcome.dots.push_back(minted.dot);
     const crdt::Row& row = rows_.Write(key, before, std::move(minted.row));

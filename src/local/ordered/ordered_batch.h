@@ -41,7 +41,8 @@ struct BatchWrite {
   std::uint64_t expires_ms = 0;  // of the value, milliseconds since 1970; 0: never
   std::optional<crdt::Stamp> stamp = std::nullopt;  // none: that of the moment when it is minted
   crdt::Lineage lineage{};
-  bool is_header = false;  // Beside a value, a header replaces only other headers.
+  bool is_header = false;        // Beside a value, a header replaces only other headers.
+  bool replaces_values = false;  // This header replaces the values beside it too.
 };
 
 struct BatchDecision {
@@ -82,6 +83,9 @@ struct BatchOrder {
   bool may_write = true;
   OrderTerms terms{};
   bool spans_partition = false;  // It may read any slot of its partition, as those of a home do.
+  // In the place of `decide`, for a conditional write that needs more rows. Its keys begin with
+  // `keys`, and the writes of the further ones have their stamps and lineages already.
+  std::function<RangeDecision(Moment, LocalRows&)> decide_on_more{};
 };
 
 enum class BatchStatus : std::uint8_t {

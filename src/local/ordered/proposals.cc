@@ -63,6 +63,7 @@ MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const 
                                                        write.is_header},
                                                       {});
   MERIDIAN_CHECK(change.has_value());  // It leaves nothing beside itself.
+  change->replaces_all |= write.replaces_values;
   change->dot = dot ? *dot : replica.minter().MintOrdered(partition);
   change->stamp = write.stamp ? *write.stamp : clock.Next(now.wall, held.MaxStamp());
   MintedRow minted{change->dot, {}};

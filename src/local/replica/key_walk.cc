@@ -50,6 +50,9 @@ KeyFigures JudgeRow(types::KeyView& view, ByteView element, const crdt::Row& row
   const bool shows = view.Add(element, row);
   for (const types::Content& content : view.contents()) note(content.deadline_ms);
   const bool has_key_ttl = figures.due_ms != crdt::kNoDeadline;
+  if (!element.empty()) {
+    for (const types::Content& content : view.contents()) note(content.own_expiry_ms);
+  }
   for (const crdt::Version& version : row.versions) {
     if (version.HasClientValue() && !crdt::KindOfLife(element)) note(crdt::ExpiryOf(row, version));
   }

@@ -1,6 +1,7 @@
 #include "node/requests/element_lister.h"
 
 #include "crdt/kind_traits.h"
+#include "types/string.h"
 
 namespace meridian::node {
 namespace {
@@ -11,6 +12,17 @@ std::size_t BytesOf(const api::ListedElement& element) {
   std::size_t bytes = element.name.size() + element.context.size();
   for (const Bytes& value : element.values) bytes += value.size();
   return bytes;
+}
+
+// Returns the text of a field whose increments cannot be told as a count of their own.
+std::optional<Bytes> SumOfField(const types::Entry& field, bool joins_increments) {
+  const std::optional<crdt::Amount> count = field.counter.Value();
+  const std::vector<Bytes>& values = field.value.values;
+  if (!count || values.size() > 1) return std::nullopt;
+  if (count->fraction == 0 && (values.empty() || !joins_increments)) return std::nullopt;
+  const std::optional<types::Item> item = types::Item::Of(
+      values.empty() ? std::nullopt : std::optional<ByteView>(values.front()), count);
+  return item && item->IsSum() ? std::optional(item->computed) : std::nullopt;
 }
 
 }  // namespace
@@ -31,7 +43,14 @@ bool ElementLister::Add(const types::KeyView& view, ByteView element, const crdt
     }
     open_ = name;
   }
+  const bool hides_cells =
+      !cells_.empty() && view.TimersOfField(name->kind, row).HasAnyPassed(view.now_ms());
+  if (hides_cells) entry_ = {};
   entry_.Add(view, *name, element, row);
+  if (hides_cells) {
+    for (const auto& [cell, held] : cells_) entry_.counter.Add(view, cell, held);
+  }
+  if (options_.backward && name->IsCell()) cells_.emplace_back(element, row);
   return true;
 }
 
@@ -39,9 +58,20 @@ void ElementLister::Push() {
   types::Entry entry = std::exchange(entry_, {});
   std::optional<crdt::Element> name = std::exchange(open_, std::nullopt);
   has_passed_any_ = has_passed_any_ || name;
+  cells_.clear();
+  if (std::optional<Bytes> sum = SumOfField(entry, options_.joins_increments)) {
+    if (!entry.context) entry.context.emplace();
+    entry.context->sum_digest = crdt::DigestOfSum(*sum);
+    entry.value.values = {*std::move(sum)};
+    entry.counter = {};
+  }
+  const std::optional<crdt::Amount> count = entry.counter.Value();
+  if (count && entry.context && entry.value.values.empty() && options_.joins_increments)
+    entry.context->sum_digest = crdt::DigestOfSum(types::TextOfAmount(*count));
   const bool has_context = entry.context && (!entry.value.values.empty() || options_.with_deleted);
   if (!name || (!entry.Exists() && !has_context)) return;
-  api::ListedElement listed{.count = entry.counter.Value(), .expires_in_ms = entry.value.ttl_ms};
+  api::ListedElement listed{.expires_in_ms = entry.value.ttl_ms};
+  if (count) listed.count = count->whole;
   if (has_context) {
     const crdt::RowKey field = options_.key.With(crdt::ElementOfName(name->kind, name->name));
     listed.context = crdt::SealToken(*entry.context, field, signer_);

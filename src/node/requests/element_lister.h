@@ -13,6 +13,8 @@
 
 #include <cstddef>
 #include <optional>
+#include <utility>
+#include <vector>
 
 #include "api/pages.h"
 #include "base/ports.h"
@@ -29,6 +31,8 @@ class ElementLister {
     std::size_t limit = 1000;
     bool backward = false;
     bool with_deleted = false;  // fields whose value is gone, without one
+    bool joins_increments =
+        false;  // A field that is a number plus increments has their sum as its value.
   };
 
   // `signer` outlives this.
@@ -41,7 +45,7 @@ class ElementLister {
   // The element that is open shows nothing, whatever the rows say that were added of it.
   void Discard() { entry_ = {}; }
   // The element that is open has this count, whatever cells were added of it.
-  void SetCount(std::optional<std::int64_t> sum) { entry_.counter = types::CounterValue(sum); }
+  void SetCount(std::optional<crdt::Amount> sum) { entry_.counter = types::CounterValue(sum); }
   // There are no more rows.
   void Close();
   // Ends the page before the element that is open; false if that is where the page began.
@@ -61,6 +65,8 @@ class ElementLister {
   std::optional<crdt::Element> open_;
   bool has_passed_any_ = false;
   types::Entry entry_;  // This holds the rows of the element that is open.
+  // Going backward, these are its cells, which its timers may yet turn out to hide.
+  std::vector<std::pair<Bytes, crdt::Row>> cells_;
 };
 
 }  // namespace meridian::node

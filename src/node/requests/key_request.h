@@ -27,6 +27,8 @@ struct KeyRequest {
   std::optional<crdt::ContextToken> read;          // what the client had read, if it says so
   // A nearest read that is forwarded may run on a copy that holds these.
   std::optional<crdt::SeenVector> needs{};
+  // A get that goes on to read increments has found this row, which other regions may have told.
+  std::optional<crdt::Row> found{};
 
   const api::RequestOptions& options() const { return api::OnKeyOf(command).options; }
 };

@@ -38,7 +38,9 @@ crdt::Cell ObservedCell(crdt::Row row, const crdt::SeenVector& seen) {
 }  // namespace
 
 std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const api::Clear& clear) {
-  Limit(request, types::RowsOf(clear.kind, request.what.row.element));
+  Limit(request, clear.kind == api::Kind::kCounter
+                     ? RowsOfCounter(request)
+                     : types::RowsOf(clear.kind, request.what.row.element));
   request.rows_max = std::min(IsOne(request) ? first_cells_ + 1 : kRowsAtOnce, clear.limit);
   request.clears = request.sees = true;
   request.kind = clear.kind;
@@ -59,6 +61,7 @@ std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& requ
                                                        const local::StoredRow& row) const {
   const ByteView element = crdt::ElementOf(row.key);
   if (name.IsCell() && request.view.contents().empty()) return std::nullopt;
+  if (element.empty() && !ShowsNumber(row.row, request.view.now_ms())) return std::nullopt;
   local::PutOrder order = WriteOf(now, request, Bytes(element));
   if (name.owner == crdt::kFoldOwner) {
     const crdt::Fold fold = crdt::FoldOf(row.row);

@@ -1,17 +1,26 @@
 #include "node/requests/paged_requests.h"
 
 #include <algorithm>
+#include <array>
 
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "crdt/kind_traits.h"
+#include "crdt/sole_value.h"
 #include "crdt/types/counter.h"
+#include "local/coordinator/increments_beside.h"
 #include "node/requests/outcome_answer.h"
+#include "types/entry_reader.h"
+#include "types/key_state.h"
 
 namespace meridian::node {
 namespace {
 
 constexpr std::uint32_t kFirstRowsOfAnExpiry = 32;
+
+bool IsGet(const api::KeyCommand& command) {
+  return std::get_if<api::Get>(std::get_if<api::ReadCommand>(&command)) != nullptr;
+}
 
 }  // namespace
 
@@ -37,15 +46,36 @@ void PagedRequests::Prepare(Request& request, const api::List& list) {
   if (is_one && !list.reverse && types::CounterTally::Suits(list.kind)) {
     request.counter = request.start + crdt::ElementOfName(list.kind, list.from);
   }
-  request.lister.emplace(ElementLister::Options{request.what.row, list.limit, list.reverse, is_one},
-                         signer_);
+  request.lister.emplace(
+      ElementLister::Options{request.what.row, list.limit, list.reverse, is_one,
+                             local::JoinsIncrements(ring_, request.what.row.space)},
+      signer_);
 }
 
+types::ElementRange PagedRequests::RowsOfCounter(const Request& request) {
+  const types::ElementRange cells = types::CellsOf(crdt::CounterElement());
+  return {request.is_whole ? Bytes() : cells.from, cells.to};
+}
+
+ByteView PagedRequests::ValueElementOf(const Request& request) {
+  return request.kind == api::Kind::kCounter ? ByteView() : ByteView(request.what.row.element);
+}
+
+bool PagedRequests::ShowsNumber(const crdt::Row& value, std::uint64_t now_ms) {
+  const std::optional<ByteView> text = types::ShownValueIn(crdt::Policy::kLww, value, now_ms);
+  return text && types::AmountIn(*text);
+}
+
+// A field's row is read in any case, because it may have timers.
 void PagedRequests::PrepareSum(Request& request) const {
-  Limit(request, types::CellsOf(request.what.row.element));
+  const bool is_field = request.kind != api::Kind::kCounter;
+  const Bytes counter = is_field ? request.what.row.element : crdt::CounterElement();
+  types::ElementRange rows = is_field ? types::CellsOf(counter) : RowsOfCounter(request);
+  if (is_field && local::JoinsIncrements(ring_, request.what.row.space)) rows.from = counter;
+  Limit(request, rows);
   request.counts = true;
   if (!types::CounterTally::Suits(request.kind)) return;
-  request.counter = request.start + request.what.row.element;
+  request.counter = request.start + counter;
   request.rows_max = first_cells_;
 }
 
@@ -62,6 +92,8 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
   started.began_ms = EpochMilliseconds(now.wall);
   started.view = {ring_.topology().FindNamespace(whole.space)->policy, started.began_ms};
   started.to = started.start + '\xff';
+  started.is_whole =
+      !started.what.options().keeps_halves_apart && local::JoinsIncrements(ring_, whole.space);
   const auto belongs_elsewhere = [](const auto&) { MERIDIAN_CHECK(false); };
   Visit(Overloaded{
             [&](const api::List& list) {
@@ -77,7 +109,11 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
               AwaitSum(at);
             },
             [&](const api::Increment& increment) { Increase(now, at, increment); },
-            [&](const api::Get& command) { belongs_elsewhere(command); },
+            [&](const api::Get&) {
+              if (started.kind == api::Kind::kRegister) started.kind = api::Kind::kCounter;
+              PrepareSum(started);
+              AwaitSum(at);
+            },
             [&](const api::GetConflicts& command) { belongs_elsewhere(command); },
             [&](const api::Put& command) { belongs_elsewhere(command); },
             [&](const api::Delete& command) { belongs_elsewhere(command); },
@@ -86,9 +122,10 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             [&](const api::Expire& expire) {
               started.kind = expire.kind;
               started.rows_max = kFirstRowsOfAnExpiry;
-              Limit(started, types::AllOf(expire.kind));
-              if (expire.kind == api::Kind::kCounter)
-                started.counter = started.start + crdt::CounterElement();
+              const bool is_counter = expire.kind == api::Kind::kCounter;
+              started.is_whole &= is_counter && !expire.if_empty;
+              Limit(started, is_counter ? RowsOfCounter(started) : types::AllOf(expire.kind));
+              if (is_counter) started.counter = started.start + crdt::CounterElement();
               ReadOn(now, id, started);
             },
         },
@@ -156,8 +193,15 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
     request.view.SetHeader(request.kind, outcome.life);
     request.life = std::move(outcome.life);
   }
-  for (const local::StoredRow& row : outcome.rows)
+  for (const local::StoredRow& row : outcome.rows) {
+    const ByteView element = crdt::ElementOf(row.key);
     request.written = std::max(request.written, row.row.MaxStamp());
+    types::FieldTimers timers = request.view.TimersOfField(request.kind, row.row);
+    request.has_ended_fields |= timers.HasAnyPassed(request.view.now_ms());
+    if (request.lister || request.clears || element != ValueElementOf(request)) continue;
+    request.value = row.row;
+    request.sum.SetTimers(std::move(timers));
+  }
   request.written = std::max(request.written, outcome.latest);
   request.acknowledged = std::move(outcome.acknowledged);
   if (outcome.sum && !TakeSum(request, outcome)) outcome.sum.reset();
@@ -168,6 +212,7 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
 
 // Only a request for the sum alone can do without the header that came with the first page.
 bool PagedRequests::TakeSum(Request& request, local::RangeOutcome& page) const {
+  if (request.has_ended_fields) return false;
   const bool lists_on = request.lister && !request.is_one;
   if (lists_on && CounterAtEndOf(request, page) != request.counter) return false;
   if (!page.sum->AdvanceTo(request.view.now_ms())) return false;
@@ -220,8 +265,10 @@ void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
                                   const local::RangeOutcome& page) {
   Request& request = at->second;
   if (!request.tally) request.tally.emplace(request.view, request.kind);
-  for (const local::StoredRow& row : page.rows)
-    request.tally->Add(crdt::ElementOf(row.key), row.row);
+  for (const local::StoredRow& row : page.rows) {
+    const ByteView element = crdt::ElementOf(row.key);
+    if (crdt::KindOf(element) == request.kind) request.tally->Add(element, row.row);
+  }
   const types::WriteRules rules = RulesOf(request);
   const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
   types::Extent extent = page.sum ? page.sum->ExtentOf() : request.tally->summary().ExtentOf();
@@ -232,6 +279,8 @@ void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
   const bool knows_enough = has_summary || (extent.exists && expire.if_empty);
   request.rows_max = kRowsAtOnce;
   if (!knows_enough && !page.next.empty()) return ReadOn(now, at->first, request);
+  const bool has_number = request.is_whole && ShowsNumber(request.value, request.view.now_ms());
+  if (has_number) extent.Merge(types::ExtentOfValue(request.value, request.view.now_ms()));
   const crdt::NewEnd end{types::DeadlineAfter(request.view.now_ms(), expire.expires_in_ms),
                          expire.rule};
   switch (rules.JudgeExpiry(extent, end, expire.if_empty)) {
@@ -239,8 +288,15 @@ void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
     case types::ExpiryChange::kRuleNotMet: return End(at, {});
     case types::ExpiryChange::kChanged: break;
   }
-  WriteHeader(now, at, types::WriteRules::EditForExpiry(extent, end.expires_ms), expire.if_empty,
-              AnswerWith({}));
+  types::HeaderEdit edit = types::WriteRules::EditForExpiry(extent, end.expires_ms);
+  if (!has_number) return WriteHeader(now, at, std::move(edit), expire.if_empty, AnswerWith({}));
+  if (!MayWrite(at)) return;
+  request.after_value = std::move(edit);
+  local::PutOrder order = WriteOf(now, request, {});
+  order.edit = crdt::NewEnd{end.expires_ms};
+  order.observed.emplace(std::move(request.value));
+  steps_.emplace(order.ticket.value, at->first);
+  coordinator_.Put(now, std::move(order));
 }
 
 void PagedRequests::WriteHeader(Moment now, RequestMap::iterator at, types::HeaderEdit edit,
@@ -288,8 +344,10 @@ void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::R
   }
   request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
   for (const local::StoredRow& row : page.rows) {
-    request.sum.Add(request.view, crdt::ElementOf(row.key), row.row);
-    request.view.Add(crdt::ElementOf(row.key), row.row);
+    const ByteView element = crdt::ElementOf(row.key);
+    if (crdt::KindOf(element) != request.kind) continue;
+    if (element != ValueElementOf(request)) request.sum.Add(request.view, element, row.row);
+    request.view.Add(element, row.row);
   }
   if (!page.next.empty()) return ReadOn(now, at->first, request);
   EndSum(at);
@@ -314,17 +372,60 @@ void PagedRequests::ReadSums(Moment now) {
   }
 }
 
+// A counter beside a text shows its increments alone, and a get only the text.
+api::ClientAnswer PagedRequests::AnswerToSum(const Request& request,
+                                             std::optional<crdt::Amount> sum) const {
+  const bool is_field = request.kind != api::Kind::kCounter;
+  const crdt::Row row = crdt::Join(request.what.found.value_or(crdt::Row{}), request.value);
+  types::KeyView view(crdt::Policy::kLww, request.view.now_ms());
+  view.SetHeader(request.kind, request.view.HeaderOf(request.kind));
+  types::EntryReader entry;
+  if (request.is_whole) entry.Add(view, ValueElementOf(request), row);
+  entry.SetCount(sum);
+  const std::optional<types::Item> item = entry.Take();
+  const std::optional<crdt::Amount> number =
+      item && (item->IsSum() || !sum) ? types::AmountIn(item->text()) : sum;
+  const bool is_get = IsGet(request.what.command);
+  api::ClientAnswer answer = Refused(api::Status::kNotFound, {});
+  if (is_get && item) answer = AnswerWith(Bytes(item->text()));
+  if (!is_get && (number || request.has_increased))
+    answer = AnswerWith(types::TextOfAmount(number.value_or(0)));
+  answer.expires_in_ms = request.view.TtlMsOf(request.kind);
+  if (is_field && is_get) answer.expires_in_ms = item ? item->ttl_ms : 0;
+  if (!is_field && item && item->value && (is_get || types::AmountIn(*item->value))) {
+    const std::array<types::VisibleKind, 2> kinds{
+        {{api::Kind::kRegister, item->ttl_ms}, {api::Kind::kCounter, answer.expires_in_ms}}};
+    answer.expires_in_ms =
+        types::StateOf(std::span(kinds).first(item->IsSum() ? 2 : 1)).expires_in_ms;
+  }
+  if (!is_get) return answer;
+  const api::Level level = request.what.options().level;
+  const bool is_sum = item && item->IsSum();
+  if (is_sum && (level == api::Level::kEachQuorum || level == api::Level::kGlobalQuorum)) {
+    return Refused(api::Status::kBadRequest,
+                   "this number was incremented, and increments are read in one region; read it at "
+                   "local_quorum");
+  }
+  if (!item) answer.expires_in_ms = 0;
+  crdt::ContextToken token = crdt::TokenOfRow(row);
+  if (is_sum) token.sum_digest = crdt::DigestOfSum(item->text());
+  if (is_sum || !token.context.empty())
+    answer.context = crdt::SealToken(token, request.what.row, signer_);
+  return answer;
+}
+
 void PagedRequests::EndSum(RequestMap::iterator at) {
   const Request& reader = at->second;
   const auto end = [&, sum = reader.sum.Value()](RequestMap::iterator one) {
-    End(one, sum || one->second.has_increased ? AnswerWith(std::to_string(sum.value_or(0)))
-                                              : Refused(api::Status::kNotFound, {}));
+    api::ClientAnswer answer = AnswerToSum(one->second, sum);
+    one->second.life.reset();  // The answer has its TTL.
+    End(one, std::move(answer));
   };
   for (const std::uint64_t id : reader.sharers) {
     const auto sharer = requests_.find(id);
     Request& request = sharer->second;
     request.view = reader.view;
-    request.life = reader.life;
+    request.value = reader.value;
     request.written = reader.written;
     request.after = reader.after;
     end(sharer);
@@ -358,6 +459,11 @@ bool PagedRequests::OnWritten(Moment now, const local::Outcome& outcome) {
   if (request.answer) {
     End(at, done ? *request.answer
                  : AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
+    return true;
+  }
+  if (std::optional<types::HeaderEdit> edit = std::exchange(request.after_value, std::nullopt)) {
+    done ? WriteHeader(now, at, *std::move(edit), false, AnswerWith({}))
+         : End(at, AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
     return true;
   }
   if (request.counts) {

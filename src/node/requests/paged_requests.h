@@ -3,10 +3,14 @@
 //
 //     List        ──> pages ──> an ElementPage, when it is full or there is no more
 //     GetCounter  ──> pages of cells ──> their sum
+//     Get         ──> the same, for a value that has increments beside it
 //     Increment   ──> a write of one cell ──> as GetCounter
 //     Clear       ──> a page ──> a write for each row that had something then ──> Cleared
 //     Expire      ──> pages, until they end or the replicas have summaries ──> a write of the
 //     header
+//
+// In a Redis database, a counter includes the number that its key or field was set to. That row
+// comes first in the same range.
 //
 // Requests that need the sum of one counter at the same time share one read, which begins after all
 // of their writes. Where a counter has many cells, or a listing meets many deleted rows, the pages
@@ -50,7 +54,7 @@ class PagedRequests {
         first_cells_(static_cast<std::uint32_t>(summaries.small_rows + 1)),
         rows_after_skip_(static_cast<std::uint32_t>(summaries.bucket_rows + 1)) {}
 
-  // Of a List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
+  // Of a Get, List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline);
   // Begins the reads of the counters whose sums were asked for since the last call.
   void ReadSums(Moment now);
@@ -90,7 +94,11 @@ class PagedRequests {
     bool counts = false;         // sums cells up
     bool has_increased = false;  // and that is done, whatever becomes of the sum
     types::CounterValue sum;
-    std::vector<std::uint64_t> sharers;  // These requests are answered from its read.
+    bool is_whole = false;          // The value beside the counter is part of the request.
+    crdt::Row value;                // This is its row.
+    bool has_ended_fields = false;  // A field's timer has passed, so no kept sum will do.
+    std::optional<types::HeaderEdit> after_value;  // An Expire writes this after the value's timer.
+    std::vector<std::uint64_t> sharers;            // These requests are answered from its read.
 
     std::optional<types::Tally> tally;  // An Expire adds its pages up in this.
     bool clears = false;
@@ -110,6 +118,12 @@ class PagedRequests {
   void Prepare(Request& request, const api::List& list);
   std::optional<api::ClientAnswer> Prepare(Request& request, const api::Clear& clear);
   void PrepareSum(Request& request) const;
+  // Returns the rows of the key's own counter, and before them its value if that belongs to it.
+  static types::ElementRange RowsOfCounter(const Request& request);
+  // Returns the element of the value that the request's counter is added to.
+  static ByteView ValueElementOf(const Request& request);
+  static bool ShowsNumber(const crdt::Row& value, std::uint64_t now_ms);
+  api::ClientAnswer AnswerToSum(const Request& request, std::optional<crdt::Amount> sum) const;
   void Increase(Moment now, RequestMap::iterator at, const api::Increment& increment);
   void ReadOn(Moment now, std::uint64_t id, Request& request);
   void OnIncreased(Moment now, RequestMap::iterator at, const local::Outcome& outcome);

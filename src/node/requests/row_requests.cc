@@ -5,9 +5,21 @@
 
 #include "api/request_rules.h"
 #include "base/overloaded.h"
+#include "local/coordinator/increments_beside.h"
 #include "types/key_view.h"
+#include "types/string.h"
 
 namespace meridian::node {
+namespace {
+
+// A write goes on without an answer about increments after this part of its time.
+constexpr int kPartOfTimeForALook = 4;
+
+api::ClientAnswer RingHasChanged() {
+  return Refused(api::Status::kUnavailable, "the ring has changed meanwhile; try again");
+}
+
+}  // namespace
 
 bool RowRequests::Suits(const api::KeyCommand& command) {
   return Visit(Overloaded{
@@ -26,30 +38,136 @@ bool RowRequests::Suits(const api::KeyCommand& command) {
                command);
 }
 
+bool RowRequests::IsOfWhole(const KeyRequest& request) const {
+  const api::KeyCommand& command = request.command;
+  const auto* const put = api::WriteIn<api::Put>(command);
+  const bool reads_or_replaces =
+      std::get_if<api::Get>(std::get_if<api::ReadCommand>(&command)) != nullptr ||
+      (put != nullptr && !put->keeps_end) || api::WriteIn<api::Delete>(command) != nullptr;
+  const Bytes& element = request.row.element;
+  return reads_or_replaces && (element.empty() || crdt::HasValues(crdt::KindOf(element))) &&
+         !request.options().keeps_halves_apart && local::JoinsIncrements(ring_, request.row.space);
+}
+
 void RowRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Terms terms) {
   if (!std::holds_alternative<api::WriteCommand>(request.command)) {
     return Read(now, id, std::move(request), std::move(terms));
   }
   PendingWrite write{id, std::move(request), std::move(terms)};
   if (!write.terms.lacks.empty()) return ReadBeforeWrite(now, std::move(write));
+  if (IsOfWhole(write.request)) return LookForIncrements(now, std::move(write));
   Write(now, std::move(write), std::nullopt);
+}
+
+// A text hides any increments that this copy lacks. A number or a delete would show them, so those
+// ask as many replicas as they are written to, up to a majority.
+void RowRequests::LookForIncrements(Moment now, PendingWrite write) {
+  const KeyRequest& request = write.request;
+  const auto* const put = api::WriteIn<api::Put>(request.command);
+  const std::size_t majority = request.list->primaries / 2 + 1;
+  std::size_t replicas =
+      std::min(majority, api::ReplicasAsked(request.options(), request.list->primaries));
+  if (put != nullptr && !types::AmountIn(put->value)) replicas = 1;
+  if (put == nullptr && !request.read) replicas = majority;  // Such a delete reads them anyway.
+  if (replicas == 1) {
+    local::Replica& replica = coordinator_.replica();
+    const bool has_copy = request.list->IsPrimary({ring_.self().number});
+    bool may_hold = false;
+    ReadGate gate;
+    const auto look = [&] { may_hold = local::MayHoldIncrements(replica, request.row); };
+    if (!has_copy || gate.Try(replica.turn(), look)) {
+      return may_hold ? HandOnWrite(now, std::move(write))
+                      : Write(now, std::move(write), std::nullopt);
+    }
+    replica.turn().prefetches().Cancel(gate.id());
+  }
+  local::GetOrder order{{tickets_.Next()},
+                        request.row,
+                        replicas,
+                        (write.terms.deadline - now.monotonic) / kPartOfTimeForALook};
+  order.sloppy = false;
+  order.increments = local::IncrementsWanted::kAlways;
+  writes_.emplace(order.ticket.value, std::move(write));
+  coordinator_.Get(now, std::move(order));
+}
+
+// A sloppy write does not fail for want of replicas to ask.
+void RowRequests::WriteAfterLook(Moment now, PendingWrite write, local::Outcome look) {
+  if (!coordinator_.MayRun(look.key)) return handed_on_.push_back({write.id, RingHasChanged()});
+  if (now.monotonic >= std::min(write.terms.deadline, write.terms.begin_by)) {
+    return handed_on_.push_back(
+        {write.id, Refused(api::Status::kTimeout,
+                           "the key could not be read in time; nothing was written: try again")});
+  }
+  write.request.list = ring_.ListOf(write.request.partition);
+  if (look.may_have_increments) return HandOnWrite(now, std::move(write));
+  const bool has_observed = look.status == local::OutcomeStatus::kDone && !write.request.read &&
+                            api::WriteIn<api::Delete>(write.request.command) != nullptr;
+  Write(now, std::move(write), has_observed ? std::optional(std::move(look.row)) : std::nullopt);
+}
+
+// Under `lww`, a context does not change what a write replaces.
+void RowRequests::HandOnWrite(Moment now, PendingWrite write) {
+  const std::size_t primaries = write.request.list->primaries;
+  api::KeyCommand command = CommandOf(std::move(write.request));
+  api::WriteIf ordered{std::move(api::OnKeyOf(command)), api::Condition::kAlways};
+  api::RequestOptions& options = ordered.options;
+  if (options.level == api::Level::kEachQuorum ||
+      api::ReplicasAsked(options, primaries) > primaries / 2 + 1) {
+    return handed_on_.push_back(
+        {write.id, Refused(api::Status::kBadRequest,
+                           "this number was incremented, so it is replaced in one ordered step; "
+                           "write it at local_quorum or global_quorum")});
+  }
+  if (options.level != api::Level::kGlobalQuorum) options.level = api::Level::kLocalQuorum;
+  options.replicas = 0;
+  options.timeout_ms = static_cast<std::uint32_t>(
+      std::max<std::int64_t>(Milliseconds(write.terms.deadline - now.monotonic), 1));
+  if (auto* const put = std::get_if<api::Put>(&std::get<api::WriteCommand>(command))) {
+    ordered.value = std::move(put->value);
+    ordered.expires_in_ms = put->expires_in_ms;
+  }
+  handed_on_.push_back({write.id, api::KeyCommand(api::WriteCommand(std::move(ordered)))});
+}
+
+void RowRequests::HandOnGet(local::Outcome outcome, api::RequestOptions options) {
+  const std::uint64_t id = outcome.ticket.value;
+  if (!coordinator_.MayRun(outcome.key)) return handed_on_.push_back({id, RingHasChanged()});
+  const crdt::PartitionKey partition =
+      ring_.PartitionOfToken(outcome.key.placement, outcome.key.token());
+  api::Get get{
+      {ring_.topology().FindNamespace(outcome.key.space)->name, {}, std::move(options), {}}};
+  KeyRequest request{api::ReadCommand(std::move(get)), std::move(outcome.key), partition,
+                     ring_.ListOf(partition), std::nullopt};
+  request.found = std::move(outcome.row);
+  handed_on_.push_back({id, std::move(request)});
 }
 
 void RowRequests::Read(Moment now, std::uint64_t id, KeyRequest request, Terms terms) {
   const api::RequestOptions& options = request.options();
-  const local::GetOrder order{{id},
-                              std::move(request.row),
-                              api::ReplicasAsked(options, request.list->primaries),
-                              terms.deadline - now.monotonic,
-                              options.level == api::Level::kEachQuorum,
-                              options.sloppy,
-                              std::move(terms.lacks),
-                              options.level == api::Level::kGlobalQuorum};
+  const bool is_of_whole = IsOfWhole(request);
+  if (is_of_whole) whole_reads_.emplace(id, options);
+  local::GetOrder order{{id},
+                        std::move(request.row),
+                        api::ReplicasAsked(options, request.list->primaries),
+                        terms.deadline - now.monotonic,
+                        options.level == api::Level::kEachQuorum,
+                        options.sloppy,
+                        std::move(terms.lacks),
+                        options.level == api::Level::kGlobalQuorum};
   if (!order.key.element.empty()) element_reads_.emplace(id, ElementRead{order, terms.deadline});
+  if (is_of_whole) order.increments = local::IncrementsWanted::kBesideNumber;
   coordinator_.Get(now, order);
 }
 
 bool RowRequests::Complete(Moment now, local::Outcome& outcome) {
+  if (auto whole = whole_reads_.extract(outcome.ticket.value);
+      whole && outcome.status == local::OutcomeStatus::kDone && outcome.may_have_increments &&
+      local::IsOpenToIncrements(outcome.key.element, outcome.row, EpochMilliseconds(now.wall))) {
+    element_reads_.erase(outcome.ticket.value);
+    HandOnGet(std::move(outcome), std::move(whole.mapped()));
+    return false;
+  }
   const auto at = element_reads_.find(outcome.ticket.value);
   if (at == element_reads_.end()) return true;
   ElementRead& read = at->second;
@@ -85,25 +203,31 @@ bool RowRequests::ReadLife(Moment now, ElementRead& read, local::Outcome& outcom
 
 // The write must replace, and come after, what the session has written elsewhere.
 void RowRequests::ReadBeforeWrite(Moment now, PendingWrite write) {
-  const local::GetOrder order{{tickets_.Next()},
-                              write.request.row,
-                              write.request.list->primaries / 2 + 1,
-                              write.terms.deadline - now.monotonic,
-                              false,
-                              false,
-                              write.terms.lacks};
+  local::GetOrder order{{tickets_.Next()},
+                        write.request.row,
+                        write.request.list->primaries / 2 + 1,
+                        write.terms.deadline - now.monotonic,
+                        false,
+                        false,
+                        write.terms.lacks};
+  if (IsOfWhole(write.request)) order.increments = local::IncrementsWanted::kAlways;
   writes_.emplace(order.ticket.value, std::move(write));
   coordinator_.Get(now, order);
 }
 
 std::optional<std::uint64_t> RowRequests::WriteAfterRead(Moment now, local::Outcome read) {
   PendingWrite write = std::move(writes_.extract(read.ticket.value).mapped());
+  if (write.terms.lacks.empty()) {
+    WriteAfterLook(now, std::move(write), std::move(read));
+    return std::nullopt;
+  }
   if (read.status != local::OutcomeStatus::kDone || !coordinator_.MayRun(read.key) ||
       now.monotonic >= write.terms.deadline) {
     return write.id;
   }
   write.request.list = ring_.ListOf(write.request.partition);
-  Write(now, std::move(write), std::move(read.row));
+  read.may_have_increments ? HandOnWrite(now, std::move(write))
+                           : Write(now, std::move(write), std::move(read.row));
   return std::nullopt;
 }
 

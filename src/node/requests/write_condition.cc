@@ -67,25 +67,30 @@ types::KeyView ConditionalWrite::ViewWith(const crdt::Row& life) const {
   return view;
 }
 
-bool ConditionalWrite::IsMet(const crdt::Row& row, bool is_present) const {
+bool ConditionalWrite::IsMet(const crdt::Row& row, bool is_present,
+                             std::uint64_t sum_digest) const {
   switch (write_.condition) {
     case api::Condition::kAlways: return true;
     case api::Condition::kAbsent: return !is_present;
     case api::Condition::kPresent: return is_present;
     case api::Condition::kUnchanged:
       return std::ranges::any_of(expected_, [&](const ExpectedVersion& one) {
-        return (is_present || !one.needs_value) && IsAsRead(one.token, row);
+        return (is_present || !one.needs_value) && IsAsRead(one.token, row) &&
+               one.token.sum_digest == sum_digest;
       });
   }
   return false;
 }
 
-local::BatchDecision ConditionalWrite::Decide(const crdt::Row& stored,
-                                              const crdt::Row& life) const {
+local::BatchDecision ConditionalWrite::Decide(const crdt::Row& stored, const crdt::Row& life,
+                                              std::optional<ByteView> sum) const {
   types::KeyView view = ViewWith(life);
   const crdt::Kind kind = crdt::KindOf(element_);
-  const bool is_present = view.Add(element_, stored);
-  if (!IsMet(view.WithoutHidden(kind, stored), is_present)) return {false, {}};
+  const bool is_present = view.Add(element_, stored) || sum;
+  api::ClientAnswer before;
+  if (sum && write_.returns_before) before.values = {Bytes(*sum)};
+  if (!IsMet(view.WithoutHidden(kind, stored), is_present, sum ? crdt::DigestOfSum(*sum) : 0))
+    return {false, {}, std::move(before)};
   if (!write_.value && !is_present) return {true, {}};
   local::BatchWrite write{0, write_.value,
                           types::DeadlineAfter(view.now_ms(), write_.expires_in_ms)};
@@ -93,7 +98,7 @@ local::BatchDecision ConditionalWrite::Decide(const crdt::Row& stored,
   if (EpochMilliseconds(floor.wall()) > view.now_ms()) {
     write.stamp = {std::max(floor, stored.MaxStamp()).packed + 1};
   }
-  return {true, {std::move(write)}};
+  return {true, {std::move(write)}, std::move(before)};
 }
 
 api::ClientAnswer FailureOf(const local::BatchOutcome& outcome) {
@@ -134,6 +139,7 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
   using local::BatchStatus;
   api::ClientAnswer answer = FailureOf(outcome);
   if (outcome.status == BatchStatus::kNotMet) {
+    if (outcome.result.status != api::Status::kOk) return outcome.result;
     answer = Refused(api::Status::kPreconditionFailed,
                      write_.condition == api::Condition::kAbsent    ? "there is a value already"
                      : write_.condition == api::Condition::kPresent ? "there is no value"
@@ -145,12 +151,16 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
   if (is_judged && write_.returns_before) {
     const types::KeyView view = outcome.before.size() > 1 ? ViewWith(outcome.before[1]) : view_;
     answer.values = types::ReadRegister(view, element_, outcome.before.front()).values;
+    if (!outcome.result.values.empty()) answer.values = outcome.result.values;
   }
   const bool shows_context = outcome.status == BatchStatus::kDone ||
                              (outcome.status == BatchStatus::kNotMet && write_.returns_before);
-  if (shows_context && !outcome.after.front().context.empty()) {
-    answer.context = crdt::SealToken(outcome.after.front(), outcome.keys.front(), signer);
-  }
+  if (!shows_context) return answer;
+  crdt::ContextToken token = outcome.after.front();
+  if (outcome.status == BatchStatus::kNotMet && !outcome.result.values.empty())
+    token.sum_digest = crdt::DigestOfSum(outcome.result.values.front());
+  if (!token.context.empty() || token.sum_digest != 0)
+    answer.context = crdt::SealToken(token, outcome.keys.front(), signer);
   return answer;
 }
 

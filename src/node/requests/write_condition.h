@@ -45,14 +45,16 @@ class ConditionalWrite {
                    std::optional<crdt::ContextToken> read,
                    std::vector<ExpectedVersion> expected = {});
 
-  // `life`: of the map, if the row is a field.
-  local::BatchDecision Decide(const crdt::Row& stored, const crdt::Row& life = {}) const;
+  // `life`: of the map, if the row is a field. `sum` is what the row shows together with the
+  // increments beside it, if those count.
+  local::BatchDecision Decide(const crdt::Row& stored, const crdt::Row& life = {},
+                              std::optional<ByteView> sum = std::nullopt) const;
   // Requires the outcome of an order whose keys are the command's and, of a field, its map's life.
   api::ClientAnswer AnswerTo(const local::BatchOutcome& outcome, const Signer& signer) const;
 
  private:
   types::KeyView ViewWith(const crdt::Row& life) const;
-  bool IsMet(const crdt::Row& row, bool is_present) const;
+  bool IsMet(const crdt::Row& row, bool is_present, std::uint64_t sum_digest) const;
 
   types::KeyView view_;
   Bytes element_;

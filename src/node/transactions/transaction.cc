@@ -1,11 +1,11 @@
 #include "node/transactions/transaction.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
-#include "node/requests/write_condition.h"
 #include "node/transactions/transaction_key.h"
 
 namespace meridian::node {
@@ -125,7 +125,54 @@ local::BatchOrder OrderOfProgram(const crdt::RowKey& key, const topology::Ring& 
   return order;
 }
 
+local::RangeDecision DecideWithIncrements(const ConditionalWrite& write,
+                                          std::vector<crdt::RowKey> keys, TransactionRun run) {
+  local::RangeDecision decided{std::move(keys)};
+  for (const crdt::RowKey& key : decided.keys) decided.before.push_back(run.copy.Find(key));
+  const crdt::RowKey own = decided.keys.front();
+  const crdt::Element name = crdt::ParseElement(own.element).value();
+  TransactionKey key(run, own.key);
+  const std::optional<types::Item> item = key.Find(name.kind, name.name);
+  local::BatchDecision& decision = decided.decision;
+  decision = write.Decide(decided.before.front(),
+                          decided.before.size() > 1 ? decided.before.back() : crdt::Row{},
+                          item && item->IsSum() ? std::optional(item->text()) : std::nullopt);
+  if (decision.is_met) key.DeleteIncrements(own.element);
+  decided.waits = run.waits;
+  if (run.IsSpoiled()) {
+    decision = {false, {}, run.refusal.value_or(TooLargeForOneStep(run.usage.limits))};
+    return decided;
+  }
+  const bool writes_value = !decision.writes.empty();
+  key.MoveWritesTo(decided);
+  if (!writes_value || decision.writes.size() == 1) return decided;
+  // A value's stamp is its era, so it must lie above the eras of the counter that it replaces.
+  crdt::Stamp latest = decided.before.front().MaxStamp();
+  for (const local::BatchWrite& one : decision.writes)
+    latest = std::max(latest, one.stamp.value_or(crdt::Stamp{}));
+  decision.writes.front().stamp = {latest.packed + 1};
+  return decided;
+}
+
 }  // namespace
+
+std::function<local::RangeDecision(Moment, local::LocalRows&)> DecisionWithIncrements(
+    ConditionalWrite write, std::vector<crdt::RowKey> keys, const topology::Ring& ring,
+    local::Minter& minter) {
+  return [write = std::move(write), keys = std::move(keys), &ring, &minter](
+             Moment now, local::LocalRows& copy) {
+    return DecideWithIncrements(write, keys,
+                                {.copy = copy,
+                                 .ring = ring,
+                                 .minter = minter,
+                                 .space = *ring.topology().FindNamespace(keys.front().space),
+                                 .slot = SlotOf(keys.front().key),
+                                 .now = now.wall,
+                                 .may_write = true,
+                                 .has_waited = true,
+                                 .usage = {api::LimitsIn(ring, UINT64_MAX)}});
+  };
+}
 
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const RingNodeOptions& options,

@@ -12,6 +12,7 @@
 #include "local/replica/local_rows.h"
 #include "local/replica/minter.h"
 #include "node/requests/machine_options.h"
+#include "node/requests/write_condition.h"
 #include "topology/ring.h"
 #include "types/slot.h"
 
@@ -26,6 +27,11 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
 // come, its outcome says that it has only read.
 local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& ring,
                                 local::Minter& minter, std::function<bool(types::OpenKey&)> is_due);
+// Returns BatchOrder::decide_on_more for a conditional write that judges and replaces the
+// increments beside its value too. `keys` are those of its order.
+std::function<local::RangeDecision(Moment, local::LocalRows&)> DecisionWithIncrements(
+    ConditionalWrite write, std::vector<crdt::RowKey> keys, const topology::Ring& ring,
+    local::Minter& minter);
 
 struct OwnCopy {
   local::Replica& replica;

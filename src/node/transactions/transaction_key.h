@@ -36,6 +36,13 @@ class TransactionKey final : public types::OpenKey {
   void Replace(ByteView value, std::uint64_t ttl_ms) override;
   void Erase() override;
 
+  // These are in transaction_key_updates.cc.
+  void AddUpTo(Kind kind, ByteView name, ByteView sum) override;
+  void ExpireField(Kind kind, ByteView name, std::uint64_t ttl_ms) override;
+  void PutScore(ByteView name, ByteView score, types::ScoreRule replaces) override;
+  // Deletes the increments beside the value of the key or of a field, which `element` names.
+  void DeleteIncrements(ByteView element);
+
   // Refuses the run again if the key was refused.
   void Reopen();
   void LoadValue() { rows_.LoadValue(); }
@@ -47,7 +54,13 @@ class TransactionKey final : public types::OpenKey {
     return {run_.space.name, Bytes(name), {}, std::move(element)};
   }
   api::OnKey OnElement(Bytes element = {}) const { return On(rows_.key().key, std::move(element)); }
-  std::optional<std::int64_t> Count();
+  std::optional<crdt::Amount> Count();
+  bool MergesUpdates() const { return run_.ring.Supports(Capability::kCommutingUpdates); }
+  bool MayTimeField(ByteView field) const;
+  // Sees to it that an increment of the field gets the field's TTL. Returns false if it cannot.
+  bool PrepareField(Kind kind, ByteView name, const Bytes& field);
+  // Writes the increment, or else `sum` as a value if the increment does not lead there.
+  void AddOrPut(Kind kind, ByteView name, crdt::Amount by, ByteView sum);
   // Deletes the counter and the collections, where that has anything to write.
   void ClearHeld();
   void ForgetTtlIfEmpty(Kind kind);

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "crdt/types/counter.h"
-#include "types/counter.h"
 #include "types/string.h"
 
 namespace meridian::node {
@@ -54,7 +53,7 @@ void TransactionWrites::Put(ByteView element, Bytes value, std::uint64_t expires
                          std::move(value),
                          expires_ms,
                          rules.Inherit(extent, stamp, types::Writer::kSequencer)});
-  if (crdt::HasFields(kind)) DeleteRows(kind, types::CellsOf(element));
+  if (crdt::HasFields(kind)) DeleteCells(kind, element);
 }
 
 void TransactionWrites::DeleteValue() {
@@ -64,9 +63,9 @@ void TransactionWrites::DeleteValue() {
 // The cell belongs to the actor of the sequencer's dots, which holds all that it has written. A
 // cell of the whole region would begin anew after the loss of its disks, and replace the forgotten
 // count.
-void TransactionWrites::Increment(const Bytes& counter, std::int64_t by) {
+void TransactionWrites::Increment(const Bytes& counter, crdt::Amount by) {
   const Kind kind = crdt::KindOf(counter);
-  const types::WriteRules rules(rows_.ViewOf(kind), kind);
+  const types::WriteRules rules(rows_.ViewOf(kind), kind, TimersOfField(counter));
   const types::Extent extent = ExtentForWrite(kind);
   const auto find = [&](const Bytes& element) -> const crdt::Row& { return rows_.Find(element); };
   const std::uint64_t young = run_.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
@@ -77,8 +76,32 @@ void TransactionWrites::Increment(const Bytes& counter, std::int64_t by) {
   const std::uint64_t generation = std::max({closed, young, std::uint64_t{run_.minter.begun_s()}});
   const Bytes cell = rules.OwnCellOf(counter + crdt::OwnerOf(owner, generation), find);
   const crdt::Stamp stamp = StampFor(cell, rules.FloorOf(extent));
-  WriteElement(cell, rules.CellAfter(rows_.Find(cell), {by, {}, false}, stamp,
-                                     rules.Inherit(extent, stamp, types::Writer::kSequencer)));
+  crdt::Lineage lineage = rules.Inherit(extent, stamp, types::Writer::kSequencer);
+  lineage.ends_with_era =
+      run_.ring.Supports(Capability::kCommutingUpdates) && rules.EndsWithEra(extent, lineage);
+  WriteElement(cell, rules.CellAfter(rows_.Find(cell), {by, {}, false}, stamp, lineage));
+}
+
+types::FieldTimers TransactionWrites::TimersOfField(ByteView field) {
+  const Kind kind = crdt::KindOf(field);
+  if (!crdt::HasValues(kind)) return {};
+  return rows_.ViewOf(kind).TimersOfField(kind, rows_.Find(field));
+}
+
+// The timer belongs to the map as a value would, so it goes when the map expires or is deleted.
+void TransactionWrites::ExpireField(const Bytes& field, std::uint64_t deadline_ms) {
+  const Kind kind = crdt::KindOf(field);
+  const types::Extent of_map = ExtentForWrite(kind);
+  const types::WriteRules rules(rows_.ViewOf(kind), kind);
+  const crdt::Row visible = rows_.ViewOf(kind).WithoutHidden(kind, rows_.Find(field));
+  types::KeyView own(run_.space.policy, run_.now_ms());
+  own.SetHeader(Kind::kRegister, crdt::TimersOf(visible));
+  const crdt::Stamp era = types::FieldTimers(visible).era();
+  const crdt::Stamp stamp = StampFor(field, rules.FloorOf(of_map));
+  crdt::Version timer = types::WriteRules(own, Kind::kRegister)
+                            .HeaderAfter({{true, era, era}, false, deadline_ms}, stamp);
+  timer.lineage = rules.Inherit(of_map, stamp, types::Writer::kSequencer);
+  WriteElement(field, std::move(timer));
 }
 
 void TransactionWrites::DeleteRow(ByteView element, const types::KeyView& view) {
@@ -103,7 +126,7 @@ bool TransactionWrites::DeleteRows(Kind kind, const types::ElementRange& range) 
   tallies_.ScanLive(range, [&](ByteView element, const crdt::Row& row) {
     if (!view) view = rows_.ViewOf(kind);
     was_visible = view->Add(element, row) || was_visible;
-    if (!view->contents().empty()) DeleteRow(element, *view);
+    if (!view->contents().empty() || crdt::HasTimers(row)) DeleteRow(element, *view);
     return true;
   });
   return was_visible;
@@ -199,7 +222,7 @@ types::ExpiryChange TransactionWrites::Expire(Kind kind, const crdt::NewEnd& end
   if (is_string || kind == Kind::kRegister) ExpireValue(extent, end.expires_ms);
   if (is_string) {
     const crdt::Version* const text = crdt::LastWriteIn(rows_.Find({}), run_.now_ms());
-    const bool may_count = text == nullptr || types::IntegerIn(*text->value) ||
+    const bool may_count = text == nullptr || types::AmountIn(*text->value) ||
                            tallies_.GlanceAt(Kind::kCounter).exists;
     if (may_count) SetTimer(Kind::kCounter, {extent, false, end.expires_ms});
   } else if (kind != Kind::kRegister) {

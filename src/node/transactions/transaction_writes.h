@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "node/transactions/transaction_tallies.h"
+#include "types/counter.h"
 #include "types/writes.h"
 
 namespace meridian::node {
@@ -27,7 +28,12 @@ class TransactionWrites {
   // This deletes the value also if it has expired, for another region may have lengthened its TTL.
   void DeleteValue();
   // `counter` is the element that its cells begin with.
-  void Increment(const Bytes& counter, std::int64_t by);
+  void Increment(const Bytes& counter, crdt::Amount by);
+  // Deletes the cells of a field, and leaves its value.
+  void DeleteCells(Kind kind, ByteView field) { DeleteRows(kind, types::CellsOf(field)); }
+  // Gives a field a timer. Requires that this run has not written its value.
+  void ExpireField(const Bytes& field, std::uint64_t deadline_ms);
+  types::FieldTimers TimersOfField(ByteView field);
   // Deletes a member or field, and returns whether it was visible.
   bool Remove(Kind kind, ByteView element);
   // Deletes the counter or a whole collection.

@@ -76,7 +76,7 @@ std::optional<Bytes> AddFloat(const std::optional<Item>& before, ByteView amount
 void AddFloatToString(Words words, Slot& slot, Reply& reply) {
   std::optional<types::String> string = types::String::Open(slot, words[1]);
   if (!string) return reply.Error(kWrongType);
-  if (const auto sum = AddFloat(string->item(), words[2], reply)) string->Edit(*sum);
+  if (const auto sum = AddFloat(string->item(), words[2], reply)) string->IncreaseTo(*sum);
 }
 
 void AddFloatToField(Words words, Slot& slot, Reply& reply) {
@@ -86,7 +86,7 @@ void AddFloatToField(Words words, Slot& slot, Reply& reply) {
   if (!hash) return reply.Error(kWrongType);
   const std::optional<Item> before = hash->Find(words[2]);
   if (before && !FloatIn(before->text())) return reply.Error("ERR hash value is not a float");
-  if (const auto sum = AddFloat(before, words[3], reply)) hash->Edit(words[2], *sum);
+  if (const auto sum = AddFloat(before, words[3], reply)) hash->IncreaseTo(words[2], *sum);
 }
 
 void SetFieldIfAbsent(Words words, Slot& slot, Reply& reply) {
@@ -96,16 +96,17 @@ void SetFieldIfAbsent(Words words, Slot& slot, Reply& reply) {
 }
 
 constexpr ByteView kLastEditStays = "atomic in a region; across regions the last writer wins";
+constexpr ByteView kFloatsAddUp = "increments from all regions add up, within 64 bits";
 
 constexpr RedisCommand kEditingCommands[] = {
     {"append", 3, Use::kWrites, 1, 1, 1, AppendText, "string",
      "Appends a string to the value of a key.", kLastEditStays, kOneStep},
     {"hincrbyfloat", 4, Use::kWrites, 1, 1, 1, AddFloatToField, "hash",
-     "Increments the floating point value of a field.", kLastEditStays, kOneStep},
+     "Increments the floating point value of a field.", kFloatsAddUp, kOneStep},
     {"hsetnx", 4, Use::kWrites, 1, 1, 1, SetFieldIfAbsent, "hash",
      "Sets a field only when it doesn't exist.", kOneWins, kOneStep},
     {"incrbyfloat", 3, Use::kWrites, 1, 1, 1, AddFloatToString, "string",
-     "Increments the floating point value of a key.", kLastEditStays, kOneStep},
+     "Increments the floating point value of a key.", kFloatsAddUp, kOneStep},
     {"setrange", 4, Use::kWrites, 1, 1, 1, SetRange, "string",
      "Overwrites a part of a string value.", kLastEditStays, kOneStep},
 };

@@ -1,6 +1,7 @@
 // HEXPIRE, HTTL, HGETEX and their kin: TTLs of single fields.
 //
-// A field has no timers, so a new TTL is written together with its value.
+// Only a timer is written (types/field_timers.h), so what another region sets or deletes at the
+// same time is not undone.
 
 #include <utility>
 
@@ -69,7 +70,7 @@ std::int64_t ExpireField(types::Hash& hash, const Bytes& name, const Expiry& exp
     hash.Remove({name});
     return kFieldIsDeleted;
   }
-  if (field->ttl_ms != expiry.TtlMs()) hash.Set(name, Bytes(field->text()), expiry.TtlMs());
+  if (field->ttl_ms != expiry.TtlMs()) hash.Expire(name, expiry.TtlMs());
   return kTtlIsChanged;
 }
 

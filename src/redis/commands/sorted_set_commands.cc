@@ -34,6 +34,11 @@ struct AddFlags {
     return !only_new && (!only_greater || after > *before) && (!only_less || after < *before);
   }
 
+  types::ScoreRule Rule() const {
+    if (only_greater) return types::ScoreRule::kLower;
+    return only_less ? types::ScoreRule::kHigher : types::ScoreRule::kAny;
+  }
+
   bool only_new = false;
   bool only_old = false;
   bool only_greater = false;
@@ -93,7 +98,7 @@ void SetScores(Words pairs, const AddFlags& flags, SortedSet& set, Reply& reply)
     if (repeated != scores.end() && before != score) set.SetScore(name, repeated->second);
     scores[name] = before == score ? *before : score;
   }
-  for (const auto& [name, score] : scores) set.SetScore(name, score);
+  for (const auto& [name, score] : scores) set.SetScore(name, score, flags.Rule());
   reply.Count(count);
 }
 
@@ -243,7 +248,7 @@ constexpr ByteView kRemoveLoses = "a concurrent write in another region survives
 // the whole set, and that for all readers at once while a new sequencer builds its index.
 constexpr RedisCommand kSortedSetCommands[] = {
     OnSortedSet("zadd", -4, Use::kWrites, AddScored<false>, "Adds members, or sets their scores.",
-                "across regions the last writer wins, even with NX, GT or LT",
+                "across regions the last writer wins, but GT and LT keep the best score",
                 kHasItems | kOptionsBeforeNumber),
     OnSortedSet("zcard", 2, Use::kReads, CountEntries<Shape::kSortedSet>,
                 "Returns the number of members."),

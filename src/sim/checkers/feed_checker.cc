@@ -122,7 +122,10 @@ FeedChecker::Copy FeedChecker::ReadStore() const {
   }
   Copy store;
   for (const auto& [row, entry] : entries) {
-    if (entry.Exists()) store[row] = TextOfEntry(entry.value.values, entry.counter.Value());
+    const std::optional<crdt::Amount> count = entry.counter.Value();
+    if (entry.Exists())
+      store[row] =
+          TextOfEntry(entry.value.values, count ? std::optional(count->whole) : std::nullopt);
   }
   return store;
 }

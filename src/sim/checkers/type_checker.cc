@@ -88,7 +88,7 @@ void TypeChecker::Add(const topology::Namespace& space, const crdt::RowKey& key,
   const Name name{of, key.element.substr(0, key.element.size() - element->owner.size())};
   if (element->owner == crdt::kFoldOwner) {
     const crdt::Fold& fold = folds_[name] = view.ReadFold(element->kind, row);
-    counts_[name] += view.ShowsSum(element->kind, fold) ? fold.sum : 0;
+    counts_[name] += view.ShowsSum(element->kind, fold) ? fold.sum.whole : 0;
   } else if (!element->IsCell()) {
     is_there_[name] = view.Add(key.element, row);
   } else if (!folds_[name].Hides(crdt::GenerationOf(element->owner))) {

@@ -43,6 +43,13 @@ class PassingKey : public types::OpenKey {
   }
   void Replace(ByteView value, std::uint64_t ttl_ms) override { key_.Replace(value, ttl_ms); }
   void Erase() override { key_.Erase(); }
+  void AddUpTo(Kind kind, ByteView name, ByteView sum) override { key_.AddUpTo(kind, name, sum); }
+  void ExpireField(Kind kind, ByteView name, std::uint64_t ttl_ms) override {
+    key_.ExpireField(kind, name, ttl_ms);
+  }
+  void PutScore(ByteView name, ByteView score, types::ScoreRule replaces) override {
+    key_.PutScore(name, score, replaces);
+  }
 
  private:
   types::OpenKey& key_;
@@ -70,6 +77,19 @@ class ScoreSettingKey final : public PassingKey {
   }
 };
 
+class ResultWritingKey final : public PassingKey {
+ public:
+  using PassingKey::PassingKey;
+
+  void AddUpTo(Kind kind, ByteView name, ByteView sum) override { Put(kind, name, sum, 0); }
+  void ExpireField(Kind kind, ByteView name, std::uint64_t ttl_ms) override {
+    Put(kind, name, Bytes(Find(kind, name).value_or(types::Item{}).text()), ttl_ms);
+  }
+  void PutScore(ByteView name, ByteView score, types::ScoreRule) override {
+    Put(Kind::kSortedSet, name, score, 0);
+  }
+};
+
 class StaleRankingKey final : public PassingKey {
  public:
   using PassingKey::PassingKey;
@@ -77,6 +97,10 @@ class StaleRankingKey final : public PassingKey {
   void Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) override {
     if (kind == Kind::kSortedSet) RankingOf();
     PassingKey::Put(kind, name, value, ttl_ms);
+  }
+  void PutScore(ByteView name, ByteView score, types::ScoreRule replaces) override {
+    RankingOf();
+    PassingKey::PutScore(name, score, replaces);
   }
   void AddToScore(ByteView name, double by) override {
     RankingOf();
@@ -156,6 +180,11 @@ api::ClientAnswer RunWithCopiedValues(const api::Transact& step, Moment now,
 api::ClientAnswer RunWithSetScores(const api::Transact& step, Moment now,
                                    types::OrderedSlot& slot) {
   return RunThrough<ScoreSettingKey>(step, now, slot);
+}
+
+api::ClientAnswer RunWithWrittenResults(const api::Transact& step, Moment now,
+                                        types::OrderedSlot& slot) {
+  return RunThrough<ResultWritingKey>(step, now, slot);
 }
 
 api::ClientAnswer RunWithStaleRankings(const api::Transact& step, Moment now,

@@ -12,6 +12,9 @@ api::ClientAnswer RunWithCopiedValues(const api::Transact& step, Moment now,
                                       types::OrderedSlot& slot);
 // An increment of a score is a put of the sum.
 api::ClientAnswer RunWithSetScores(const api::Transact& step, Moment now, types::OrderedSlot& slot);
+// A float increment, a best score or a new TTL of a field is a put of the result.
+api::ClientAnswer RunWithWrittenResults(const api::Transact& step, Moment now,
+                                        types::OrderedSlot& slot);
 // A ranking lacks what the program has written since it first read that key.
 api::ClientAnswer RunWithStaleRankings(const api::Transact& step, Moment now,
                                        types::OrderedSlot& slot);

@@ -43,7 +43,7 @@ api::ClientAnswer DoInside(const api::Clear& clear, types::OpenKey& key) {
 api::ClientAnswer DoInside(const api::Increment& increment, types::OpenKey& key) {
   const crdt::Element counter = crdt::ParseElement(increment.element).value();
   const types::Item held = key.Find(counter.kind, counter.name).value_or(types::Item{});
-  const std::int64_t sum = held.count.value_or(0) + increment.by;
+  const std::int64_t sum = held.count.value_or(0).whole + increment.by;
   key.Add(counter.kind, counter.name, {increment.by, sum, increment.contributor});
   return {};
 }

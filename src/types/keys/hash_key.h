@@ -22,14 +22,20 @@ class Hash : public CollectionOfType<Hash, Shape::kHash> {
     key().Put(Kind::kMap, field, value, Find(field).value_or(Item{}).ttl_ms);
   }
 
-  // Increments would outlive a field's own TTL, so such a field gets the sum as its value.
+  // Requires that the field is there.
+  void Expire(ByteView field, std::uint64_t ttl_ms) {
+    key().ExpireField(Kind::kMap, field, ttl_ms);
+  }
+
+  // Both keep the field's own TTL.
+  void IncreaseTo(ByteView field, ByteView sum) { key().AddUpTo(Kind::kMap, field, sum); }
   Incremented Increase(ByteView field, std::int64_t by) {
     const std::optional<Item> held = Find(field);
-    if (held && !IntegerIn(held->base())) return IncrementFailure::kNotAnInteger;
+    if (held && !IntegerIn(held->text())) return IncrementFailure::kNotAnInteger;
     const std::optional<std::int64_t> sum = held ? Sum(held->text(), by) : by;
     if (!sum) return IncrementFailure::kOverflow;
     if (!held || held->ttl_ms == 0) return key().Add(Kind::kMap, field, {by, *sum});
-    Edit(field, std::to_string(*sum));
+    IncreaseTo(field, std::to_string(*sum));
     return *sum;
   }
 };

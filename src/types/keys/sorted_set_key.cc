@@ -44,8 +44,8 @@ std::vector<ScoredName> SortedSet::Slice(const Ranking& ranking, RankSpan ranks)
   return members;
 }
 
-void SortedSet::SetScore(ByteView member, double score) {
-  key().Put(Kind::kSortedSet, member, ShortestText(score), 0);
+void SortedSet::SetScore(ByteView member, double score, ScoreRule replaces) {
+  key().PutScore(member, ShortestText(score), replaces);
 }
 
 // Redis rounds after each increment, and a score here is rounded as a sum of sums. A second

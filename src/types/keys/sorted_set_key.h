@@ -26,7 +26,7 @@ class SortedSet : public CollectionOfType<SortedSet, Shape::kSortedSet> {
   std::vector<ScoredName> Slice(const Ranking& ranking, RankSpan ranks);
 
   // This also deletes the member's increments.
-  void SetScore(ByteView member, double score);
+  void SetScore(ByteView member, double score, ScoreRule replaces = ScoreRule::kAny);
   // Takes the score to `wanted`, which is `by` more than it has, and returns what it has then.
   double Increase(ByteView member, double by, double wanted);
   void RemoveMembers(std::span<const ScoredName> members);

@@ -20,7 +20,7 @@ std::optional<String> String::Open(Slot& slot, ByteView name) {
 
 Incremented String::Increase(std::int64_t by, ByteView id) {
   const Item held = item_.value_or(Item{});
-  if (!IntegerIn(held.base())) return IncrementFailure::kNotAnInteger;
+  if (item_ && !IntegerIn(held.text())) return IncrementFailure::kNotAnInteger;
   const std::optional<std::int64_t> before = Sum(held.base(), held.count.value_or(0));
   std::int64_t sum = 0;
   if (!before || __builtin_add_overflow(*before, by, &sum)) return IncrementFailure::kOverflow;

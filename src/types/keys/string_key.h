@@ -27,6 +27,7 @@ class String {
   // Sets the value, and keeps the TTL.
   void Edit(ByteView value) { key_->Replace(value, key_->State().expires_in_ms); }
   Incremented Increase(std::int64_t by, ByteView id);
+  void IncreaseTo(ByteView sum) { key_->AddUpTo(Kind::kRegister, {}, sum); }
 
  private:
   String(OpenKey& key, std::optional<Item> item) : key_(&key), item_(std::move(item)) {}

@@ -13,6 +13,7 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "crdt/seen_vector.h"
+#include "crdt/types/cell.h"
 #include "crdt/types/fold.h"
 #include "crdt/types/header.h"
 
@@ -92,6 +93,22 @@ TEST(StoredFormatsTest, RowsOfFormat3AreAsTheyEverWere) {
       {"fold", {Of({{kA, 4}}), {{{kA, 4}, {7}, Encode(fold)}}}},
   };
   ExpectGolden("row_format3.txt", rows, EncodeRow, DecodeRow);
+}
+
+TEST(StoredFormatsTest, RowsOfFormat6AreAsTheyEverWere) {
+  const Cell cell{3, {7, 300}, 1, {-1, 5}};
+  const Fold fold{3, 3, 3, {7, 300}, 100, 0};
+  const Header timer{{}, {{5, {6}, 1000, {7}}}};
+  const std::map<std::string, Row> rows = {
+      {"cell", {Of({{kA, 4}}), {{{kA, 4}, {7}, EncodeCell(cell), 0, {{6}, 0, true}}}}},
+      {"fold", {Of({{kA, 4}}), {{{kA, 4}, {7}, Encode(fold)}}}},
+      {"field",
+       {Of({{kA, 4}}), {{{kA, 3}, {6}, "5"}, {{kA, 4}, {7}, Encode(timer), 0, {{6}}, true}}}},
+      {"score", {Of({{kA, 4}}), {{{kA, 4}, {7}, ">900"}}}},
+  };
+  ExpectGolden("row_format6.txt", rows, EncodeRow, DecodeRow);
+  EXPECT_EQ(*DecodeCell(EncodeCell(cell)), cell);
+  EXPECT_EQ(*Decode<Fold>(Encode(fold)), fold);
 }
 
 TEST(StoredFormatsTest, RowKeysAreAsTheyEverWere) {

@@ -35,13 +35,27 @@ TEST(SortedSetTest, RowsInAnyOrderGiveTheSameDouble) {
 }
 
 TEST(SortedSetTest, FoldingTheOldestCellsKeepsTheScore) {
-  const std::int64_t sum = AddAmounts(Kind::kSortedSet, AmountOfScore(0.1), AmountOfScore(0.2));
+  const crdt::Amount sum = AddAmounts(Kind::kSortedSet, AmountOfScore(0.1), AmountOfScore(0.2));
   const crdt::Fold fold{.closed = 3, .complete = 3, .folded = 3, .sum = sum, .last_ms = 100};
   std::vector<std::pair<Bytes, crdt::Row>> rows = {
       {"r1.1", ScoreCell(0.1)}, {"r2.1", ScoreCell(0.2)}, {"r3.1", ScoreCell(0.3)}};
   const std::optional<double> before = ScoreOfRows(rows);
   rows.emplace_back(crdt::kFoldOwner, RowAt(100, Encode(fold)));
   EXPECT_EQ(ScoreOfRows(rows), before);
+}
+
+TEST(SortedSetTest, ConcurrentScoresApplyInTheOrderOfTheirStamps) {
+  const auto score_of = [](const std::vector<Bytes>& stored) {
+    crdt::Row row;
+    for (const Bytes& one : stored)
+      row.versions.insert(row.versions.begin(), {{}, {row.versions.size() + 1}, one});
+    return ScoreOfRows({{"", row}});
+  };
+  EXPECT_EQ(score_of({">900", ">5"}), 900);
+  EXPECT_EQ(score_of({"<-inf", "<5"}), -HUGE_VAL);
+  EXPECT_EQ(score_of({"900", ">5"}), 900);
+  EXPECT_EQ(score_of({">900", "5"}), 5);
+  EXPECT_EQ(score_of({">900", "5", ">7"}), 7);
 }
 
 TEST(SortedSetTest, IncrementsThatOverflowNeverMakeNaN) {

@@ -32,9 +32,9 @@ TEST(CellTest, AnEarlierStateTakesNothingBackThoughItIsWorthMore) {
 }
 
 TEST(CellTest, ACounterStaysAtTheEndOfItsRange) {
-  EXPECT_EQ(AddWithinBounds(kHighest, 1), kHighest);
-  EXPECT_EQ(AddWithinBounds(kLowest, -1), kLowest);
-  EXPECT_EQ(AddWithinBounds(kHighest, kLowest), -1);
+  EXPECT_EQ(Plus(kHighest, 1).amount, kHighest);
+  EXPECT_EQ(Plus(kLowest, -1).amount, kLowest);
+  EXPECT_EQ(Plus(kHighest, kLowest).amount, -1);
   EXPECT_EQ((Cell{2, kHighest, 1, -1}).Value(), kHighest);
   EXPECT_EQ((Cell{2, kLowest, 1, 1}).Value(), kLowest);
 }

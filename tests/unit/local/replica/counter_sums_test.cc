@@ -20,7 +20,7 @@ class CounterSumsTest : public testing::Test {
     node_.replica.Apply({kMilk.With(counter + "i0." + id), cell, {}});
     node_.Sync();
   }
-  std::optional<std::int64_t> SumOf(const Bytes& counter) {
+  std::optional<crdt::Amount> SumOf(const Bytes& counter) {
     const types::CounterTally* const sum = sums_.Find(NameOf(counter));
     return sum == nullptr ? std::nullopt : sum->Value();
   }
