@@ -26,6 +26,8 @@ export class Counter {
   }
   async value() {
     const told = this.#read(await this.calls.make({ method: "GET", path: this.path, mayRepeat: true }));
+    // A field that was set to a number has its sum as its value, and a text hides its count.
+    if (typeof told.value === "string") return told.count ?? (Number(told.value) || 0);
     return told.value ?? told.count ?? 0;
   }
   async clear(options) {

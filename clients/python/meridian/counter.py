@@ -32,6 +32,12 @@ class Counter:
     def value(self) -> int:
         """0 if nobody has added anything."""
         told = self._read(self._calls.make(Request("GET", self._path)))
+        if isinstance(told.get("value"), str):
+            # A field that was set to a number has its sum as its value, and a text hides its count.
+            for parse in (int, float):
+                with suppress(ValueError):
+                    told["count"] = told.get("count", parse(told["value"]))
+            del told["value"]
         value: int = told.get("value", told.get("count", 0))
         return value
 
