@@ -35,7 +35,7 @@ TimerReach Timer::ReachOf() const {
 }
 
 std::uint64_t Header::CarriedBy(Stamp stamp, Lineage lineage) const {
-  if (lineage != Lineage{}) return OrNoDeadline(lineage.deadline_ms);
+  if (lineage.era != Stamp{} || lineage.deadline_ms != 0) return OrNoDeadline(lineage.deadline_ms);
   const auto stamp_ms = static_cast<std::uint64_t>(stamp.milliseconds());
   std::uint64_t first = life.ends_ms > stamp_ms ? life.ends_ms : kNoDeadline;
   for (const std::uint64_t ended_ms : life.ended_ms) {
