@@ -1,5 +1,7 @@
 #include "sim/pair_workload.h"
 
+#include <algorithm>
+
 #include "sim/checkers/redis_model.h"
 #include "sim/checkers/redis_rest_checker.h"
 #include "sim/world/redis_connection.h"
@@ -45,8 +47,15 @@ void PairWorkload::Race() {
   cluster_.queue().After(std::chrono::milliseconds(random_.Between(200, 900)), [this] { Race(); });
   random_.Shuffle(regions_);
   const std::span<const ConcurrentPair> pairs = ConcurrentPairs();
-  PairRace& race = races_.emplace_back(
-      PairRace{&pairs[random_.Below(pairs.size())], "pair-" + std::to_string(races_.size()) + '.'});
+  const ConcurrentPair& pair = pairs[random_.Below(pairs.size())];
+  const auto is_behind = [&](ProcessId node) {
+    if (!cluster_.at(node).up()) return false;
+    const topology::Ring& ring = cluster_.ring_node(node).ring();
+    return pair.needs != Capability::kSequencers && !ring.Supports(pair.needs);
+  };
+  if (std::ranges::any_of(cluster_.nodes(), is_behind)) return;
+  PairRace& race =
+      races_.emplace_back(PairRace{&pair, "pair-" + std::to_string(races_.size()) + '.'});
   Transact(
       regions_[0], race.key, race.pair->setup,
       [this, &race, first = regions_[0], second = regions_[1]](const auto&, const auto& after) {

@@ -147,7 +147,8 @@ TEST_P(CommutingUpdatesTest, ACountEndsAlthoughItsTimerWasDroppedForLaterOnes) {
   EXPECT_EQ(regions_.Say(2, "INCR k"), "2");
   regions_.Sync();
   ExpectEverywhere("EXISTS k", "0");
-  EXPECT_EQ(regions_.AwaitNoRows(), "");
+  regions_.s.RunFor(seconds(120));
+  EXPECT_EQ(LiveVersions(), 0U);
 }
 
 TEST_P(CommutingUpdatesTest, TheBestScoreOutlastsTheSweepOfLosers) {

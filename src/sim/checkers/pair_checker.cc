@@ -7,6 +7,7 @@ namespace meridian::sim {
 namespace {
 
 constexpr std::int64_t kSecondsOfAYear = std::int64_t{365} * 24 * 3600;
+constexpr Capability kCommuting = Capability::kCommutingUpdates;
 
 // A side that shortens a TTL has a setup of one row, because it must have seen what it shortens.
 constexpr ConcurrentPair kConcurrentPairs[] = {
@@ -34,20 +35,23 @@ constexpr ConcurrentPair kConcurrentPairs[] = {
     {"ZADD $k 10 a, ZINCRBY $k 1 a", "ZADD $k 20 a", "ZINCRBY $k 2 a", "zset a 22, no TTL"},
     {"ZADD $k 1 a 2 b 3 c, ZINCRBY $k 1.5 n", "ZINCRBY $k 0.5 n", "DEL $k", "zset n 0.5, no TTL"},
     {"ZADD $k 1 a", "EXPIRE $k $3y", "ZINCRBY $k 2 b", "zset a 1 b 2, 3y"},
-    {"SET $k 10.50", "INCRBYFLOAT $k 0.25", "INCRBYFLOAT $k -2", "string 8.75, no TTL"},
-    {"SET $k 10", "INCRBYFLOAT $k 0.5", "INCR $k", "string 11.5, no TTL"},
-    {"INCRBYFLOAT $k 7.5", "INCRBYFLOAT $k 0.25", "DEL $k", "string 0.25, no TTL"},
-    {"SET $k 1.5", "INCRBYFLOAT $k 0.25", "SET $k 20.5", "string 20.75, no TTL"},
-    {"SET $k 1.5", "INCRBYFLOAT $k 1", "EXPIRE $k $3y", "string 2.5, 3y"},
-    {"HSET $k a 1", "HINCRBYFLOAT $k a 0.5", "HINCRBYFLOAT $k a 0.25", "hash a 1.75, no TTL"},
-    {"HSETEX $k EX $5y FIELDS 1 a 1", "HINCRBY $k a 2", "HINCRBY $k a 4", "hash a 7, no TTL"},
+    {"SET $k 10.50", "INCRBYFLOAT $k 0.25", "INCRBYFLOAT $k -2", "string 8.75, no TTL", kCommuting},
+    {"SET $k 10", "INCRBYFLOAT $k 0.5", "INCR $k", "string 11.5, no TTL", kCommuting},
+    {"INCRBYFLOAT $k 7.5", "INCRBYFLOAT $k 0.25", "DEL $k", "string 0.25, no TTL", kCommuting},
+    {"SET $k 1.5", "INCRBYFLOAT $k 0.25", "SET $k 20.5", "string 20.75, no TTL", kCommuting},
+    {"SET $k 1.5", "INCRBYFLOAT $k 1", "EXPIRE $k $3y", "string 2.5, 3y", kCommuting},
+    {"HSET $k a 1", "HINCRBYFLOAT $k a 0.5", "HINCRBYFLOAT $k a 0.25", "hash a 1.75, no TTL",
+     kCommuting},
+    {"HSETEX $k EX $5y FIELDS 1 a 1", "HINCRBY $k a 2", "HINCRBY $k a 4", "hash a 7, no TTL",
+     kCommuting},
     {"HINCRBY $k a 1", "HINCRBY $k a 2, HEXPIRE $k $3y FIELDS 1 a",
-     "HINCRBY $k a 4, HEXPIRE $k $3y FIELDS 1 a", "hash a 7, no TTL"},
-    {"HSET $k a old", "HSET $k a new", "HEXPIRE $k $3y FIELDS 1 a", "hash a new, no TTL"},
-    {"HSETEX $k EX $5y FIELDS 1 a old", "HDEL $k a", "HPERSIST $k FIELDS 1 a", "none"},
-    {"HINCRBY $k a 5", "HDEL $k a", "HGETEX $k EX $3y FIELDS 1 a", "none"},
-    {"ZADD $k 1 a", "ZADD $k GT 900 a", "ZADD $k GT 5 a", "zset a 900, no TTL"},
-    {"ZADD $k 1 a", "ZADD $k LT 5 b", "ZADD $k LT 900 b", "zset a 1 b 5, no TTL"},
+     "HINCRBY $k a 4, HEXPIRE $k $3y FIELDS 1 a", "hash a 7, no TTL", kCommuting},
+    {"HSET $k a old", "HSET $k a new", "HEXPIRE $k $3y FIELDS 1 a", "hash a new, no TTL",
+     kCommuting},
+    {"HSETEX $k EX $5y FIELDS 1 a old", "HDEL $k a", "HPERSIST $k FIELDS 1 a", "none", kCommuting},
+    {"HINCRBY $k a 5", "HDEL $k a", "HGETEX $k EX $3y FIELDS 1 a", "none", kCommuting},
+    {"ZADD $k 1 a", "ZADD $k GT 900 a", "ZADD $k GT 5 a", "zset a 900, no TTL", kCommuting},
+    {"ZADD $k 1 a", "ZADD $k LT 5 b", "ZADD $k LT 900 b", "zset a 1 b 5, no TTL", kCommuting},
 };
 
 std::string TextIn(ByteView reply) {

@@ -12,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "base/capability.h"
 #include "sim/checkers/violations.h"
 #include "sim/world/redis_wire.h"
 
@@ -22,7 +23,8 @@ struct ConcurrentPair {
   ByteView setup;
   ByteView first;
   ByteView second;
-  ByteView outcome;  // This is what DescribeKey returns afterwards.
+  ByteView outcome;                            // This is what DescribeKey returns afterwards.
+  Capability needs = Capability::kSequencers;  // An earlier format has another outcome.
 };
 
 std::span<const ConcurrentPair> ConcurrentPairs();
