@@ -28,7 +28,9 @@ ChangeFeed::NodePlace& ChangeFeed::Cursor::Of(NodeId node) {
 }
 
 api::KeyCommand ChangeFeed::ReadOf(const std::string& space, const api::ChangedRow& row) {
-  api::OnKey on{space, row.key, {.timeout_ms = 5000, .sloppy = false}, {}};
+  // A value and its counter each have their own lines, and only one of them changes at a time.
+  api::OnKey on{
+      space, row.key, {.timeout_ms = 5000, .sloppy = false, .keeps_halves_apart = true}, {}};
   if (row.is_whole) return api::List{on, row.kind, {}, {}, {}, 1};
   if (crdt::HasFields(row.kind)) return api::List{on, row.kind, row.name, row.name + '\0', {}, 1};
   if (crdt::HasOnlyNames(row.kind)) on.element = api::MemberElement(row.name);

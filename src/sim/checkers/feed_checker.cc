@@ -2,6 +2,7 @@
 
 #include "base/fail_stop.h"
 #include "types/collection.h"
+#include "types/string.h"
 #include "types/tally.h"
 
 namespace meridian::sim {
@@ -14,10 +15,14 @@ constexpr std::uint64_t kTtlBeyondAnyRunMs = std::uint64_t{24} * 3600 * 1000;
 constexpr int kPagesAtRestMax = 100;
 
 // Returns an empty text for what is not there.
-std::string TextOfEntry(const std::vector<Bytes>& values, std::optional<std::int64_t> count) {
+// A number plus increments is told in two parts or as its sum, depending on the format.
+std::string TextOfEntry(const std::vector<Bytes>& values, std::optional<crdt::Amount> count) {
+  const std::optional<types::Item> item = types::Item::Of(
+      values.empty() ? std::nullopt : std::optional<ByteView>(values.front()), count);
+  if (item && item->IsSum()) return '"' + item->computed + '"';
   std::string text;
   for (const Bytes& value : values) text += '"' + value + '"';
-  return count ? text + " counts " + std::to_string(*count) : text;
+  return count ? text + " counts " + std::to_string(count->whole) : text;
 }
 
 std::string NameOfRow(const api::ChangedRow& row) {
@@ -92,7 +97,7 @@ void FeedChecker::TakeRow(const api::ChangedRow& row, const api::ClientAnswer& r
   } else if (row.kind != crdt::Kind::kCounter) {
     text = TextOfEntry(read.values, std::nullopt);
   } else if (!read.values.empty()) {
-    text = TextOfEntry({}, std::stoll(read.values.front()));
+    text = TextOfEntry({}, types::AmountIn(read.values.front()));
   }
   text.empty() ? void(copy_.erase(row)) : void(copy_[row] = text);
 }
@@ -122,10 +127,7 @@ FeedChecker::Copy FeedChecker::ReadStore() const {
   }
   Copy store;
   for (const auto& [row, entry] : entries) {
-    const std::optional<crdt::Amount> count = entry.counter.Value();
-    if (entry.Exists())
-      store[row] =
-          TextOfEntry(entry.value.values, count ? std::optional(count->whole) : std::nullopt);
+    if (entry.Exists()) store[row] = TextOfEntry(entry.value.values, entry.counter.Value());
   }
   return store;
 }
