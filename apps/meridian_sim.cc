@@ -84,6 +84,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-promises", sim::Plant::kHidePromises},
     {"expire-by-copy", sim::Plant::kExpireByCopy},
     {"set-scores", sim::Plant::kSetScores},
+    {"write-results", sim::Plant::kWriteResults},
     {"stale-rankings", sim::Plant::kStaleRankings},
     {"merge-half", sim::Plant::kMergeHalf},
     {"hide-members", sim::Plant::kHideMembers},

@@ -227,6 +227,8 @@ void ClientService::Admit(Moment now, Waiting&& waiting, api::KeyCommand&& comma
   // A node of the previous release would refuse it.
   if (api::IsNearestRead(command) && !ring_.Supports(Capability::kNearestReads))
     api::OnKeyOf(command).options.level = api::Level::kLocalQuorum;
+  if (!ring_.Supports(Capability::kCommutingUpdates))
+    api::OnKeyOf(command).options.keeps_halves_apart = false;
   auto resolved = Resolve(ring_, signer_, std::move(command));
   if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) {
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
@@ -306,6 +308,7 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest&& request) {
     CountUse(now, request);
   if (RowRequests::Suits(request.command)) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
+    RunHandedOn(now);
   } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
     RunPaged(now, id, std::move(request));
   } else if (waiting.lacks.empty()) {
@@ -325,6 +328,24 @@ void ClientService::CountUse(Moment now, const KeyRequest& request) {
 bool ClientService::FollowStall(Moment now) {
   stalled_since_ = options_.IsStalled() ? std::min(stalled_since_, now.monotonic) : kNever;
   return stalled_since_ != kNever;
+}
+
+void ClientService::RunHandedOn(Moment now) {
+  for (RowRequests::HandedOn& one : rows_.TakeHandedOn()) {
+    const auto write = [&](api::KeyCommand& command) {
+      auto resolved = Resolve(ring_, signer_, std::move(command));
+      if (auto* const refusal = std::get_if<api::ClientAnswer>(&resolved))
+        return Finish(one.id, std::move(*refusal));
+      Assign(now, std::move(requests_.extract(one.id).mapped()), std::get<KeyRequest>(resolved),
+             std::nullopt);
+    };
+    std::visit(Overloaded{
+                   [&](KeyRequest& get) { RunPaged(now, one.id, std::move(get)); },
+                   write,
+                   [&](api::ClientAnswer& refusal) { Finish(one.id, std::move(refusal)); },
+               },
+               one.next);
+  }
 }
 
 void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest&& request) {
@@ -555,6 +576,7 @@ void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
       paged_.OnWritten(now, outcome);
     }
   }
+  RunHandedOn(now);
   for (local::RangeOutcome& range : ranges) {
     if (lister_.OnRange(now, range) || changes_.OnRange(now, range)) continue;
     paged_.OnRange(now, std::move(range));

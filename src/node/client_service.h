@@ -201,6 +201,8 @@ class ClientService final : public local::Part {
   void Run(Moment now, std::uint64_t id, KeyRequest&& request);
   // Returns whether the disk holds writes back, and notes since when.
   bool FollowStall(Moment now);
+  // Goes on with the requests whose key has turned out to have increments.
+  void RunHandedOn(Moment now);
   void RunPaged(Moment now, std::uint64_t id, KeyRequest&& request);
   void LookAgain(Moment now);
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;

@@ -64,8 +64,9 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
   replica_.keys().Configure(options_.key_index, &now_);
   trimmer_.collector().WatchDeadlines(
       [this](const Bytes& storage_key, const crdt::Row& row, std::uint64_t due_ms) {
-        if (crdt::ElementOf(storage_key).empty()) return !timer_sweeper_.OnRow(storage_key, row);
-        return type_sweeper_.OnDue(now_, storage_key, row, due_ms);
+        const bool has_ended = timer_sweeper_.OnRow(storage_key, row);
+        if (crdt::ElementOf(storage_key).empty()) return !has_ended;
+        return type_sweeper_.OnDue(now_, storage_key, row, due_ms) && !has_ended;
       });
   audit_.WatchRows(note);
   trimmer_.collector().Watch(note);

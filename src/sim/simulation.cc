@@ -78,7 +78,8 @@ bool LeavesNodesOut(std::uint64_t seed, Plant plant) {
 // In one run of three, regions race by the table of concurrent pairs.
 bool RacesPairs(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("pairs", seed) % 3 == 0;
-  return plant == Plant::kExpireByCopy || plant == Plant::kSetScores;
+  return plant == Plant::kExpireByCopy || plant == Plant::kSetScores ||
+         plant == Plant::kWriteResults;
 }
 
 // In one run of three, the namespace "last" has a change feed.

@@ -91,6 +91,10 @@ TEST(PlantedBugsTest, AnIncrementThatSetsTheScoreIsFound) {
   ExpectFound(Plant::kSetScores, "wrong pair: ");
 }
 
+TEST(PlantedBugsTest, AnUpdateThatWritesItsResultIsFound) {
+  ExpectFound(Plant::kWriteResults, "wrong pair: ");
+}
+
 TEST(PlantedBugsTest, ARankingWithoutTheTransactionsOwnWritesIsFound) {
   ExpectFound(Plant::kStaleRankings, kNotLinearizable, 2);
 }

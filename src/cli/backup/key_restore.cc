@@ -14,6 +14,7 @@
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
 #include "types/register.h"
+#include "types/string.h"
 
 namespace meridian::cli {
 namespace {
@@ -76,6 +77,7 @@ std::int64_t MissingAmount(const SavedValue& saved, const api::ClientAnswer& pre
 // is not at such an end.
 bool IsOutOfReach(const SavedValue& saved, const api::ClientAnswer& present) {
   if (!saved.is_counter || present.values.empty()) return false;
+  if (!IsOneInteger(present.values)) return true;  // No plain increment takes a fraction away.
   const std::int64_t missing = MissingAmount(saved, present);
   const std::int64_t count = NumberIn(present.values);
   return missing != 0 && (!FitsOneIncrement(missing) || count == INT64_MAX || count == INT64_MIN);
@@ -265,9 +267,10 @@ class PartitionRestore {
     if (present.empty() || present == half.values) return false;
     // A count of 0 adds nothing to a value, but it can have replaced one.
     if (half.is_counter)
-      return NumberIn(present) != NumberIn(half.values) || present_[i].values.empty();
+      return !IsOneInteger(present) || NumberIn(present) != NumberIn(half.values) ||
+             present_[i].values.empty();
     // SET deletes the counter, so a text in its place is a new value and no addition.
-    return IsOneInteger(present) || present_[i].values.empty();
+    return types::AddsCounter(present.front()) || present_[i].values.empty();
   }
 
   // Both halves of a number must get the saved TTL, or neither.
@@ -297,7 +300,7 @@ class PartitionRestore {
     if (!is_equal || !saved.is_counter) AddWritesOf(saved, present, writes);
     if (has_extra_half) AddWritesOf(saved_[*saved.other_half], present_[*saved.other_half], writes);
     if (saved.whole_ttl_ms == 0) return;
-    const api::OnKey whole{space_.target.name, saved.on.key};
+    const api::OnKey whole{space_.target.name, saved.on.key, saved.on.options};
     const api::Kind kind = crdt::KindOf(saved.on.element);
     // Each of these requests may scan all that was deleted of the key.
     if (present.values.empty()) {
@@ -318,7 +321,7 @@ class PartitionRestore {
       const api::Kind kind = crdt::KindOf(saved.on.element);
       if (kind == api::Kind::kRegister || saved.values.empty()) continue;
       if (unserved_.contains(saved.on.key) || !met.emplace(saved.on.key, kind).second) continue;
-      const api::OnKey whole{space_.target.name, saved.on.key};
+      const api::OnKey whole{space_.target.name, saved.on.key, saved.on.options};
       wanted.push_back({whole, saved.whole_ttl_ms, api::EndRule::kIfLater, kind});
       reads.push_back(kind == api::Kind::kCounter ? api::KeyCommand(api::GetCounter{saved.on})
                                                   : api::List{whole, kind, {}, {}, {}, 1});

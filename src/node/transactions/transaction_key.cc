@@ -25,7 +25,7 @@ void TransactionKey::Reopen() {
   if (!is_readable_) run_.Allows(api::Get{OnElement()});
 }
 
-std::optional<std::int64_t> TransactionKey::Count() {
+std::optional<crdt::Amount> TransactionKey::Count() {
   types::CounterValue sum;
   const auto add = [&](ByteView element, const crdt::Row& row) {
     sum.Add(rows_.ViewOf(Kind::kCounter), element, row);
@@ -161,7 +161,6 @@ void TransactionKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t
   writes_.Put(put.element, std::move(put.value), types::DeadlineAfter(run_.now_ms(), ttl_ms));
 }
 
-// A counter can outgrow 64 bits although the sum fits. The sum is then written as a value.
 types::Incremented TransactionKey::Add(Kind kind, ByteView name,
                                        const types::Increment& increment) {
   const bool is_string = !crdt::IsCollection(kind);
@@ -172,12 +171,7 @@ types::Incremented TransactionKey::Add(Kind kind, ByteView name,
     run_.Refuse(api::Refused(api::Status::kBadRequest, "this cannot be part of a transaction"));
     return increment.sum;
   }
-  writes_.Increment(counter, increment.by);
-  const std::optional<types::Item> after = Find(kind, name);
-  if (!after || !after->count || types::Sum(after->base(), *after->count) != increment.sum) {
-    const Bytes sum = std::to_string(increment.sum);
-    is_string ? Replace(sum, State().expires_in_ms) : Put(kind, name, sum, 0);
-  }
+  AddOrPut(kind, name, increment.by, std::to_string(increment.sum));
   return increment.sum;
 }
 

@@ -174,7 +174,7 @@ void TransactionRows::Write(ByteView element, crdt::Version version) {
   auto at = rows_.find(element);
   if (at == rows_.end()) at = rows_.try_emplace(Bytes(element)).first;
   crdt::Row& row = at->second;
-  const bool keeps_values = version.is_header && element.empty();
+  const bool keeps_values = version.is_header && !crdt::KindOfLife(element);
   const auto [before, is_first] = before_.try_emplace(at->first);
   if (is_first) {
     before->second.versions = keeps_values ? row.versions : std::exchange(row.versions, {});
@@ -208,10 +208,13 @@ void TransactionRows::MoveWritesTo(local::RangeDecision& decided) {
   for (auto& [element, before] : before_) {
     crdt::Row& row = rows_.find(element)->second;
     before.context = std::move(row.context);
+    // The run may have deleted a field before it gave it a timer.
+    const bool replaces_values =
+        !element.empty() && std::ranges::none_of(row.versions, &crdt::Version::HasClientValue);
     crdt::Version& version = row.versions.front();
     decided.decision.writes.push_back({decided.keys.size(), std::move(version.value),
                                        version.expires_ms, version.stamp, version.lineage,
-                                       version.is_header});
+                                       version.is_header, replaces_values});
     decided.keys.push_back(key_.With(Bytes(element)));
     decided.before.push_back(std::move(before));
   }

@@ -90,6 +90,9 @@ const types::CounterTally* TransactionTallies::CountCells(const Bytes& counter) 
 }
 
 std::optional<types::CounterTally> TransactionTallies::SumOf(const Bytes& counter) {
+  const Kind kind = crdt::KindOf(counter);
+  if (rows_.ViewOf(kind).TimersOfField(kind, rows_.Find(counter)).HasAnyPassed(run_.now_ms()))
+    return std::nullopt;
   const types::CounterTally* const stored = CountCells(counter);
   if (stored == nullptr) return std::nullopt;
   const std::set<Bytes> written = WrittenElements(crdt::KindOf(counter), types::CellsOf(counter));
@@ -379,6 +382,10 @@ void TransactionTallies::Write(ByteView element, crdt::Version version) {
   if (known != nullptr && known->tally) {
     crdt::Row after;
     after.versions.push_back(std::move(version));
+    if (after.versions.front().is_header && !of_life) {
+      std::ranges::copy_if(rows_.Find(element).versions, std::back_inserter(after.versions),
+                           &crdt::Version::HasClientValue);
+    }
     const auto scan = [&](const types::ElementRange& range, const types::RowVisitor& visit) {
       rows_.ScanLive(range, visit);
     };

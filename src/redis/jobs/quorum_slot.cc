@@ -80,7 +80,7 @@ std::optional<types::Item> QuorumKey::FindString() {
   }
   const api::ClientAnswer& counted = *look->answer;
   return types::Item::Of(value,
-                         IsFound(counted) ? types::IntegerIn(counted.values[0]) : std::nullopt);
+                         IsFound(counted) ? types::AmountIn(counted.values[0]) : std::nullopt);
 }
 
 const WholeRead* QuorumKey::KnownWhole(Kind kind) const {
@@ -160,7 +160,7 @@ types::Incremented QuorumKey::Add(Kind kind, ByteView name, const types::Increme
   }
   const std::vector<Bytes>& counts = done->answer->values;
   if (counts.empty()) return types::IncrementFailure::kSumUnknown;
-  const auto sum = types::Sum(held.base(), types::IntegerIn(counts[0]).value_or(0));
+  const auto sum = types::Sum(held.base(), types::AmountIn(counts[0]).value_or(0));
   return sum ? types::Incremented(*sum) : types::IncrementFailure::kOverflow;
 }
 

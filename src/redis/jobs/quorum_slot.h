@@ -61,7 +61,9 @@ class QuorumKey final : public types::OpenKey {
  private:
   using Sort = QuorumWrites::Sort;
 
-  api::OnKey On(Bytes element = {}) const { return {key_.space, key_.key, {}, std::move(element)}; }
+  api::OnKey On(Bytes element = {}) const {
+    return {key_.space, key_.key, {.keeps_halves_apart = true}, std::move(element)};
+  }
   api::Clear ClearOf(Kind kind, Bytes element = {}) const;
   // This asks for a value, a counter, or the first entry of a collection.
   api::KeyCommand LookOf(Kind kind) const;

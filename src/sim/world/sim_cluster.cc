@@ -62,6 +62,7 @@ api::Interpreter InterpreterOf(Plant plant) {
   switch (plant) {
     case Plant::kExpireByCopy: return RunWithCopiedValues;
     case Plant::kSetScores: return RunWithSetScores;
+    case Plant::kWriteResults: return RunWithWrittenResults;
     case Plant::kStaleRankings: return RunWithStaleRankings;
     case Plant::kMergeHalf: return RunWithHalfMerges;
     case Plant::kForgetHomeReceipts: return RunWithoutReceipts;

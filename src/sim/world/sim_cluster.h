@@ -74,6 +74,7 @@ enum class Plant {
   kHideSeen,       // voters do not tell a sequencer of the writes that it lacks
   kExpireByCopy,   // EXPIRE writes a string's value again instead of a timer
   kSetScores,      // ZINCRBY writes the sum instead of an increment
+  kWriteResults,   // float increments, best scores and TTLs of fields are written as plain values
   kMergeHalf,      // concurrent versions of a HyperLogLog's block merge only in part
   kStaleRankings,  // a transaction ranks without its own writes
   kHideMembers,    // journals do not tell other nodes of a change that names a member
