@@ -35,7 +35,7 @@ TimerReach Timer::ReachOf() const {
 }
 
 std::uint64_t Header::CarriedBy(Stamp stamp, Lineage lineage) const {
-  if (lineage != Lineage{}) return OrNoDeadline(lineage.deadline_ms);
+  if (lineage.era != Stamp{} || lineage.deadline_ms != 0) return OrNoDeadline(lineage.deadline_ms);
   const auto stamp_ms = static_cast<std::uint64_t>(stamp.milliseconds());
   std::uint64_t first = life.ends_ms > stamp_ms ? life.ends_ms : kNoDeadline;
   for (const std::uint64_t ended_ms : life.ended_ms) {
@@ -53,7 +53,16 @@ std::uint64_t Header::DeadlineOf(Stamp stamp, Lineage lineage) const {
     deadline_ms = is_replaced ? std::max(deadline_ms, timer.deadline_ms) : timer.deadline_ms;
     is_replaced = true;
   }
-  return deadline_ms;
+  const bool is_late = lineage.ends_with_era && !is_replaced && deadline_ms == kNoDeadline;
+  return is_late ? EndOfEra(lineage.era) : deadline_ms;
+}
+
+std::uint64_t Header::EndOfEra(Stamp era) const {
+  std::uint64_t last_ms = expired != TimerReach{} && era <= expired.era ? kLongAgo : 0;
+  for (const Timer& timer : timers) {
+    if (era <= timer.era) last_ms = std::max(last_ms, timer.deadline_ms);
+  }
+  return OrNoDeadline(last_ms);
 }
 
 Stamp Header::Latest() const {

@@ -105,7 +105,7 @@ class QuorumSlot final : public types::Slot {
  public:
   explicit QuorumSlot(const Call& call)
       : space_(call.database.space),
-        options_{.sloppy = !call.database.merge.is_strict},
+        options_{.sloppy = !call.database.merge.is_strict, .keeps_halves_apart = true},
         dice_(call.Dice()),
         returned_bytes_max_(call.answer_bytes_max) {}
   QuorumSlot(const QuorumSlot&) = delete;
