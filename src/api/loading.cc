@@ -11,6 +11,7 @@ namespace {
 
 // Released clients and nodes cannot decode a new status, so the refusal is known by these words.
 constexpr std::string_view kLoadingCause = "this region is loading; ";
+constexpr std::string_view kReturnCause = "it has restarted, and ";
 
 }  // namespace
 
@@ -20,6 +21,15 @@ ClientAnswer LoadingRefusal(std::string_view why) {
 
 bool IsLoading(const ClientAnswer& answer) {
   return answer.status == Status::kUnavailable && answer.message.starts_with(kLoadingCause);
+}
+
+ClientAnswer ReturnRefusal(std::string_view why) {
+  return LoadingRefusal(std::string(kReturnCause).append(why));
+}
+
+bool SparesHomes(std::string_view refusal) {
+  return refusal.starts_with(kLoadingCause) &&
+         refusal.substr(kLoadingCause.size()).starts_with(kReturnCause);
 }
 
 std::vector<RegionId> RegionsAwaitedBy(const topology::Ring& ring) {

@@ -1,7 +1,8 @@
 // The rules of a loading region that nodes, gateways and the Redis port share.
 //
-// A region that starts on empty or restored disks cannot tell a new system from its own loss. Until
-// it holds what the other regions hold, it refuses whatever promises an order.
+// A region that starts cannot tell what it has missed or forgotten. Until it holds what the other
+// regions hold, it refuses requests for the data that it shares with them. On empty or restored
+// disks it refuses those for its homes too.
 // node/region_loading.h decides when that is, with the help of wan/lifecycle/loading_check.h.
 
 #pragma once
@@ -17,6 +18,9 @@ namespace meridian::api {
 // Returns the refusal of a loading region. Nothing was done, and the request may be repeated.
 ClientAnswer LoadingRefusal(std::string_view why);
 bool IsLoading(const ClientAnswer& answer);
+// Returns the refusal of a region that has its disks, and so goes on serving homes.
+ClientAnswer ReturnRefusal(std::string_view why);
+bool SparesHomes(std::string_view refusal);
 
 // Returns the regions that may hold what the ring's region has forgotten, and can be asked for it.
 std::vector<RegionId> RegionsAwaitedBy(const topology::Ring& ring);

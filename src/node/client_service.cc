@@ -131,7 +131,9 @@ std::optional<api::ClientAnswer> ClientService::WhyNotListing(const std::string&
   if (auto refusal = WhyNotServing()) return refusal;
   if (auto refusal = api::SpaceObjection(ring_, space)) return refusal;
   if (!coordinator_.IsReady()) return api::StartingRefusal();
-  return api::RegionObjection(ring_, *ring_.topology().FindNamespace(space), {.reads = true});
+  const topology::Namespace& found = *ring_.topology().FindNamespace(space);
+  if (auto refusal = api::RegionObjection(ring_, found, {.reads = true})) return refusal;
+  return loading_.ObjectionToListing(found.placement);
 }
 
 void ClientService::ReadChanged(Moment now, ChangeFeed::Ended ended) {

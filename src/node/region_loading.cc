@@ -55,6 +55,7 @@ std::string AdviceToStart(const std::vector<std::string>& nodes) {
 
 void RegionLoading::Hold(const std::string& why) {
   why_ = api::LoadingRefusal(why).message;
+  is_returning_ = false;
 }
 
 void RegionLoading::Start(Moment now, bool has_mark) {
@@ -69,13 +70,16 @@ void RegionLoading::Start(Moment now, bool has_mark) {
   if (doubt_ == Doubt::kRows || !has_mark || is_copy || formats_.known() == kNoFormat) Enter(now);
   if (doubt_ != Doubt::kNone) awaits_until_ = now.monotonic + kAnswersComeWithin;
   if (doubt_ == Doubt::kNone && !HasFormat()) doubt_ = Doubt::kFormat;
+  if (has_mark || !options_.is_first_disk) return_.Open();
   FollowView(now);
-  why_ = Reason();
+  Explain();
 }
 
 void RegionLoading::Begin(Moment now, bool is_outdated) {
   has_begun_ = true;
   if (is_outdated) Enter(now);
+  return_.Renew(now.monotonic);
+  if (return_.is_open()) next_step_ = now.monotonic;
 }
 
 // What has ended the doubt of this start was found after it, so it holds for any disk.
@@ -83,11 +87,30 @@ void RegionLoading::Enter(Moment now) {
   if (options_.is_first_disk || std::exchange(has_doubted_, true)) return;
   doubt_ = Doubt::kRows;
   next_step_ = now.monotonic;
+  return_.Open();
+  are_vouchers_judged_ = false;
   Store();
 }
 
 void RegionLoading::Prove() {
   if (doubt_ == Doubt::kRows) doubt_ = Doubt::kFormat;
+}
+
+bool RegionLoading::IsShared(PlacementId placement) const {
+  const topology::Placement* const found = ring_.topology().FindPlacement(placement);
+  return found != nullptr && found->IsShared();
+}
+
+// An empty disk does not tell the system's format. A joining region refuses reads anyway.
+bool RegionLoading::IsBehind() const {
+  const Format known = formats_.known();
+  return return_.is_open() && !needs_nobody_ && !is_joining_ &&
+         (known == kNoFormat || Supports(known, Capability::kLoadingOnReturn));
+}
+
+local::LoadingDetails RegionLoading::Details() const {
+  if (!Supports(formats_.known(), Capability::kLoadingOnReturn)) return {};
+  return {.is_returning = is_returning_};
 }
 
 void RegionLoading::Store() {
@@ -103,7 +126,10 @@ void RegionLoading::FollowView(Moment) {
   if (!ring_.IsKnown()) return;
   const bool was_joining = is_joining_;
   is_joining_ = was_joining ? ring_.IsJoining() : api::JoinsAsAWhole(ring_);
-  if (was_joining && !is_joining_) Prove();
+  if (was_joining && !is_joining_) {
+    Prove();
+    return_.End();
+  }
   needs_nobody_ = api::RegionsAwaitedBy(ring_).empty();
   are_vouchers_judged_ = false;
 }
@@ -114,13 +140,15 @@ void RegionLoading::Meet(ProcessId from, Protocol speaks) {
   if (!is_first && peer->second.can_be_asked == can_be_asked) return;
   peer->second = {can_be_asked, !can_be_asked && from.role == Role::kNode};
   are_vouchers_judged_ = false;
-  if (doubt_ != Doubt::kNone) Ask(from);
+  if (doubt_ != Doubt::kNone || withholds_) Ask(from);
 }
 
-// The gateways of a joining region compare it with the others anyway.
+// The gateways of a joining region compare it with the others anyway. The peers of a node that has
+// only restarted usually vouch before it begins, and then no other region has to be asked.
 void RegionLoading::Ask(ProcessId peer) {
-  if (!peers_.at(peer).can_be_asked || (peer.role == Role::kGateway && is_joining_)) return;
-  turn_.Send(peer, Pack(local::LoadingQuestion{nonce_, IsLoading()}));
+  const bool spares_gateways = is_joining_ || (is_returning_ && !has_begun_);
+  if (!peers_.at(peer).can_be_asked || (peer.role == Role::kGateway && spares_gateways)) return;
+  turn_.Send(peer, Pack(local::LoadingQuestion{nonce_, IsLoading(), Details()}));
 }
 
 void RegionLoading::AskAll(Role role) {
@@ -131,23 +159,30 @@ void RegionLoading::AskAll(Role role) {
 
 void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question) {
   if (question.is_loading) {
-    loading_peers_[{from.number}] = now.monotonic;
+    loading_peers_[{from.number}] = {now.monotonic, question.details.is_returning};
   } else {
     loading_peers_.erase({from.number});
   }
   const bool vouches = has_begun_ && doubt_ == Doubt::kNone;
-  turn_.Send(from,
-             Pack(local::LoadingAnswer{question.nonce, vouches, EpochMilliseconds(now.wall)}));
+  local::LoadingAnswer answer{question.nonce, vouches, EpochMilliseconds(now.wall)};
+  answer.details = Details();
+  turn_.Send(from, Pack(answer));
 }
 
-bool RegionLoading::OnAnswer(ProcessId from, const local::LoadingAnswer& answer) {
+bool RegionLoading::OnAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
   const auto peer = peers_.find(from);
   if (answer.nonce != nonce_ || peer == peers_.end()) return false;
   peer->second.has_answered = true;
   if (from.role == Role::kGateway) {
     of_gateway_ = answer;
-    if (answer.holds_all) Prove();
-  } else if (std::exchange(peer->second.vouches, answer.holds_all) != answer.holds_all) {
+    return_.OnAnswer(now.monotonic, from, answer.details.has_given_up);
+    if (!answer.holds_all) return true;
+    Prove();
+    return_.End();
+  } else if (peer->second.vouches != answer.holds_all ||
+             peer->second.is_returning != answer.details.is_returning) {
+    peer->second.vouches = answer.holds_all;
+    peer->second.is_returning = answer.details.is_returning;
     are_vouchers_judged_ = false;
   }
   return true;
@@ -160,15 +195,16 @@ bool RegionLoading::AwaitsAnswers(Moment now) const {
          });
 }
 
-void RegionLoading::OnReturn(ProcessId gateway, const local::RegionReturn& told) {
+void RegionLoading::OnReturn(Moment now, ProcessId gateway, const local::RegionReturn& told) {
   const auto peer = peers_.find(gateway);
   if (peer == peers_.end() || peer->second.can_be_asked) return;
-  OnAnswer(gateway, {nonce_, told.holds_all, 0, told.missing});
+  OnAnswer(now, gateway, {nonce_, told.holds_all, 0, told.missing});
 }
 
 // A region that has heard of no format cannot learn it, so it takes the oldest that it can run.
 void RegionLoading::Force(Moment now, RequestTag tag) {
   Prove();
+  return_.End();
   if (ring_.IsKnown()) formats_.Learn(kOldestRunningFormat);
   forcing_.push_back(tag);
   forcing_until_ = now.monotonic + kForceWaitsFor;
@@ -178,7 +214,7 @@ void RegionLoading::Force(Moment now, RequestTag tag) {
 // held up while an upgrade is finalized.
 bool RegionLoading::HasFormat() const {
   if (!ring_.IsKnown() || !ring_.Supports(Capability::kSequencers)) return false;
-  return !IsLoading() || ring_.format() >= formats_.known();
+  return !HoldsHomes() || ring_.format() >= formats_.known();
 }
 
 // So many primaries overlap every write quorum.
@@ -195,8 +231,33 @@ bool RegionLoading::IsVouchedFor(crdt::PartitionKey key) const {
 bool RegionLoading::HasLoadingQuorum(crdt::PartitionKey key) const {
   const topology::PreferenceList* const list = ring_.ListOf(key);
   if (list == nullptr) return false;
+  const auto is_in_doubt = [this](NodeId node) {
+    const auto peer = loading_peers_.find(node);
+    return peer != loading_peers_.end() && !peer->second.is_returning;
+  };
+  return std::ranges::count_if(list->Primaries(), is_in_doubt) > list->primaries / 2;
+}
+
+// A gateway delivers a partition's rows only while a majority takes them.
+bool RegionLoading::HasServedWithoutSelf(crdt::PartitionKey key) const {
+  const auto serves = [this](NodeId node) {
+    const auto peer = peers_.find(ring_.Process(node));
+    return peer != peers_.end() && peer->second.vouches && !peer->second.is_returning;
+  };
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  return list == nullptr || std::ranges::count_if(list->Primaries(), serves) > list->primaries / 2;
+}
+
+// The loading replicas would abstain, so this only lets a request fail at once and with its cause.
+bool RegionLoading::LacksServingQuorum(crdt::PartitionKey key) const {
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  if (list == nullptr || !ring_.Supports(Capability::kLoadingOnReturn) || !IsShared(key.placement))
+    return false;
+  const std::vector<NodeId> nodes = list->Primaries();
   const auto is_loading = [this](NodeId node) { return loading_peers_.contains(node); };
-  return std::ranges::count_if(list->Primaries(), is_loading) > list->primaries / 2;
+  const auto serves = [&](NodeId node) { return !is_loading(node) && liveness_.IsUp(node); };
+  return std::ranges::any_of(nodes, is_loading) &&
+         std::ranges::count_if(nodes, serves) <= list->primaries / 2;
 }
 
 // A node that has no partitions yet needs one peer, or it would vouch for a region that is loading.
@@ -207,24 +268,57 @@ void RegionLoading::JudgeVouchers() {
       std::ranges::all_of(ring_.Partitions(), [this](crdt::PartitionKey key) {
         return !ring_.IsMine(key) || IsVouchedFor(key);
       });
+  const auto serves = [](const auto& peer) {
+    return peer.second.vouches && !peer.second.is_returning;
+  };
+  const auto is_current = [this](crdt::PartitionKey key) {
+    return !ring_.IsMine(key) || !IsShared(key.placement) || HasServedWithoutSelf(key);
+  };
+  if (std::ranges::any_of(peers_, serves) && std::ranges::all_of(ring_.Partitions(), is_current))
+    return_.End();
+}
+
+void RegionLoading::SettleReturn(Moment now) {
+  if (!IsBehind()) {
+    if (doubt_ == Doubt::kNone) return_.End();
+  } else if (!has_begun_ || !is_returning_) {
+    return_.Renew(now.monotonic);
+  } else if (return_.HasRunOut(now.monotonic)) {
+    log_.Write(Severity::kWarning,
+               "not all other regions can be had; this node serves without their latest writes");
+    return_.End();
+  }
+}
+
+void RegionLoading::Explain() {
+  withholds_ = IsBehind();
+  why_ = Reason();
+  is_returning_ = withholds_ && why_.empty();
+  if (!is_returning_) return;
+  why_ =
+      api::ReturnRefusal(ReasonOfGateway() +
+                         "; to serve old values meanwhile, run `meridian region undrain --force " +
+                         ring_.region().name + '`')
+          .message;
 }
 
 // A peer may lose its disk too before this node has pulled from it. So the word of peers ends the
 // doubt only once the node is filled, and until then they are asked again.
 bool RegionLoading::Settle(Moment now, bool is_filled, bool may_write) {
-  if (doubt_ == Doubt::kRows) JudgeVouchers();
+  if (doubt_ == Doubt::kRows || return_.is_open()) JudgeVouchers();
   const bool is_complete = has_begun_ && is_filled;
   if (is_complete && HasFormat() && (is_vouched_for_ || needs_nobody_) && !is_joining_) Prove();
   const bool ends = doubt_ == Doubt::kFormat && is_complete && HasFormat();
   if (ends) doubt_ = Doubt::kNone;
   const bool was_loading = IsLoading();
-  why_ = Reason();
+  SettleReturn(now);
+  Explain();
   if (was_loading != IsLoading()) {
-    if (was_loading) log_.Write(Severity::kInfo, "loading has ended; ordered requests are served");
+    if (was_loading) log_.Write(Severity::kInfo, "loading has ended; all requests are served");
     AskAll(Role::kNode);
     AskAll(Role::kGateway);
   }
-  if (doubt_ == Doubt::kNone && has_begun_) peers_.clear();
+  if (!IsAsking() && has_begun_) peers_.clear();
   if (may_write) Store();
   if (IsLoading() && now.monotonic < forcing_until_) return ends;
   for (const RequestTag tag : std::exchange(forcing_, {})) {
@@ -242,7 +336,7 @@ std::string RegionLoading::Reason() const {
   } else if (doubt_ == Doubt::kRows && is_joining_) {
     why = "it is joining the system and is still bootstrapping";
   } else if (doubt_ == Doubt::kRows && !needs_nobody_ && !is_vouched_for_) {
-    why = ReasonOfRows() + Advice();
+    why = "it started on empty or restored disks, and " + ReasonOfGateway() + Advice();
   } else if (formats_.known() == kNoFormat) {
     why = ReasonOfFormat() + Advice();
   } else if (!HasFormat()) {
@@ -252,19 +346,17 @@ std::string RegionLoading::Reason() const {
   return why.empty() ? why : api::LoadingRefusal(why).message;
 }
 
-std::string RegionLoading::ReasonOfRows() const {
-  const std::string start = "it started on empty or restored disks, and ";
-  if (!of_gateway_) return start + "none of its gateways has compared it with the other regions";
+std::string RegionLoading::ReasonOfGateway() const {
+  if (!of_gateway_) return "none of its gateways has compared it with the other regions";
   std::vector<std::string> silent;
   for (const RegionId id : of_gateway_->silent) {
     if (const topology::Region* const region = ring_.topology().FindRegion(id)) {
       silent.push_back(region->name);
     }
   }
-  if (!silent.empty()) return start + "waits to hear from " + ListOfSilent(silent);
-  if (of_gateway_->missing == 0) return start + "is being compared with the other regions";
-  return start + "lacks " + std::to_string(of_gateway_->missing) +
-         " mutations that other regions hold";
+  if (!silent.empty()) return "waits to hear from " + ListOfSilent(silent);
+  if (of_gateway_->missing == 0) return "is being compared with the other regions";
+  return "lacks " + std::to_string(of_gateway_->missing) + " mutations that other regions hold";
 }
 
 std::string RegionLoading::ReasonOfFormat() const {
@@ -289,30 +381,48 @@ api::ClientAnswer RegionLoading::Refusal() const {
 }
 
 bool RegionLoading::Knows(crdt::PartitionKey key) const {
+  if (Withholds(key.placement)) return false;
   return doubt_ != Doubt::kRows || needs_nobody_ || (!is_joining_ && IsVouchedFor(key));
 }
 
 std::optional<api::ClientAnswer> RegionLoading::ObjectionTo(const api::KeyCommand& command) const {
-  if ((!IsLoading() && loading_peers_.empty()) || !IsOrdered(command)) return std::nullopt;
-  if (IsLoading() && !HasFormat()) return Refusal();
+  if (!IsLoading() && loading_peers_.empty()) return std::nullopt;
+  const bool is_ordered = IsOrdered(command);
+  if (is_ordered && HoldsHomes() && !HasFormat()) return Refusal();
   const api::OnKey& on = api::OnKeyOf(command);
   if (ring_.topology().FindNamespace(on.space) == nullptr) return std::nullopt;
   const crdt::PartitionKey key = PlaceOf(ring_, on);
-  if (IsLoading() && !Knows(key)) return Refusal();
-  if (!HasLoadingQuorum(key)) return std::nullopt;
-  return api::LoadingRefusal("most replicas of this key started on empty or restored disks" +
-                             Advice());
+  if (Withholds(key.placement) || (is_ordered && HoldsHomes() && !Knows(key))) return Refusal();
+  if (is_ordered && HasLoadingQuorum(key)) {
+    return api::LoadingRefusal("most replicas of this key started on empty or restored disks" +
+                               Advice());
+  }
+  if ((!is_ordered && api::CanChangeData(command)) || !LacksServingQuorum(key)) return std::nullopt;
+  return api::LoadingRefusal("most replicas of this key are down or have yet to catch up");
+}
+
+std::optional<api::ClientAnswer> RegionLoading::ObjectionToListing(PlacementId placement) const {
+  if (Withholds(placement)) return Refusal();
+  const auto is_loading = [&](crdt::PartitionKey key) {
+    return key.placement == placement && LacksServingQuorum(key);
+  };
+  if (loading_peers_.empty() || std::ranges::none_of(ring_.Partitions(), is_loading))
+    return std::nullopt;
+  return api::LoadingRefusal("most replicas of some keys are down or have yet to catch up");
 }
 
 void RegionLoading::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   next_step_ = now.monotonic + kLoadingStep;
   std::erase_if(loading_peers_, [&](const auto& peer) {
-    return now.monotonic - peer.second > kLoadingPeerLastsFor;
+    return now.monotonic - peer.second.said_at > kLoadingPeerLastsFor;
   });
   if (IsLoading()) AskAll(Role::kGateway);
   const bool needs_nodes = IsLoading() || doubt_ == Doubt::kRows;
-  if (needs_nodes && steps_++ % kStepsBetweenNodes == 0) AskAll(Role::kNode);
+  if (needs_nodes && steps_++ % kStepsBetweenNodes == 0) return AskAll(Role::kNode);
+  for (const auto& [process, peer] : peers_) {
+    if (is_returning_ && process.role == Role::kNode && !peer.has_answered) Ask(process);
+  }
 }
 
 Instant RegionLoading::NextDeadline() const {
@@ -322,10 +432,11 @@ Instant RegionLoading::NextDeadline() const {
 void RegionLoading::Describe(Moment now, api::Report& report) const {
   report.Show({"loading"}, IsLoading());
   if (IsLoading()) report.Show({"why_loading"}, why_);
+  if (withholds_) report.Show({"awaits_other_regions"}, true);
   if (IsLoading() && now.monotonic - started_at_ >= api::kProblemAfter)
     report.Problem("loading", ring_.region().name + " refuses Redis commands: " + why_);
   report.Gauge("loading",
-               "1 while ordered requests are refused after a start on an empty or restored disk.",
+               "1 while requests are refused after a start, until the region has caught up.",
                IsLoading() ? 1 : 0);
 }
 

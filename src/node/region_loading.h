@@ -1,5 +1,6 @@
-// Decides whether a node may promise an order, after a start on a disk that may lack what the node
-// has acknowledged: an empty, salvaged, copied or outdated one.
+// Decides when a node that has started may serve. It has up to two things to find out.
+//
+// An empty, salvaged, copied or outdated disk may lack what the node has acknowledged:
 //
 //     the node is in doubt, durably, until
 //       its peers vouch: every write quorum of its partitions has a node that is not in doubt
@@ -9,6 +10,15 @@
 //
 // Meanwhile the node refuses ordered requests, and confirms no sequencer's barrier. So one lost
 // disk costs a round trip within the region, and only the loss of a quorum needs the other regions.
+//
+// On any disk, the region may have been down, or the disk may be a snapshot. So from format 6 on:
+//
+//     the node withholds the placements that other regions share, until
+//       a majority of each of its partitions serves without it, so that none has missed a write
+//       or a gateway finds that the region holds what all others had after this start
+//       or nothing more can be had (return_wait.h), and the disk is not in doubt
+//
+// It then refuses all requests for them, and counts in no read quorum. Homes are not affected.
 //
 // Peers of release 0.3 cannot be asked. Its nodes always vouch, and its gateways are believed when
 // they say that the region has returned.
@@ -23,11 +33,13 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "base/turn.h"
+#include "local/membership/liveness.h"
 #include "local/messages/loading_messages.h"
 #include "local/messages/view_messages.h"
 #include "local/part.h"
 #include "local/upgrade/format_gossip.h"
 #include "node/requests/loading_options.h"
+#include "node/return_wait.h"
 #include "topology/ring.h"
 
 namespace meridian::node {
@@ -36,8 +48,14 @@ class RegionLoading final : public local::Part {
  public:
   // The references must outlive this object. `nonce` differs at every start.
   RegionLoading(const topology::Ring& ring, Turn& turn, Log& log, local::FormatGossip& formats,
-                LoadingOptions options, std::uint64_t nonce)
-      : ring_(ring), turn_(turn), log_(log), formats_(formats), options_(options), nonce_(nonce) {}
+                const local::Liveness& liveness, LoadingOptions options, std::uint64_t nonce)
+      : ring_(ring),
+        turn_(turn),
+        log_(log),
+        formats_(formats),
+        liveness_(liveness),
+        options_(options),
+        nonce_(nonce) {}
 
   // The node is held for this reason (local/upgrade/upgrade.h), which outranks any other.
   void Hold(const std::string& why);
@@ -48,19 +66,21 @@ class RegionLoading final : public local::Part {
 
   // Call this with every message.
   void Heard(ProcessId from, Protocol speaks) {
-    if (doubt_ != Doubt::kNone || !has_begun_) Meet(from, speaks);
+    if (IsAsking() || !has_begun_) Meet(from, speaks);
   }
   void OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question);
   // Returns false if the answer is for another start.
-  bool OnAnswer(ProcessId from, const local::LoadingAnswer& answer);
+  bool OnAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
   // Whether a node that was asked has yet to answer, in the first moments of this start.
   bool AwaitsAnswers(Moment now) const;
-  void OnReturn(ProcessId gateway, const local::RegionReturn& told);
+  void OnReturn(Moment now, ProcessId gateway, const local::RegionReturn& told);
   // An operator lets the region go on alone. The reply waits for that, but at most a second.
   void Force(Moment now, RequestTag tag);
 
   // While this is true, call Settle at the end of each turn.
-  bool HasWork() const { return doubt_ != Doubt::kNone || stored_ != doubt_ || !forcing_.empty(); }
+  bool HasWork() const {
+    return IsAsking() || withholds_ || stored_ != doubt_ || !forcing_.empty();
+  }
   // `is_filled` says that the node has pulled all of its partitions from its peers. Returns true
   // when the doubt has just ended.
   bool Settle(Moment now, bool is_filled, bool may_write);
@@ -70,15 +90,19 @@ class RegionLoading final : public local::Part {
   bool IsInDoubt() const { return doubt_ != Doubt::kNone; }
   bool has_doubted() const { return has_doubted_; }
 
-  // These three are about the node as a whole, as of the last turn.
+  // These are about the node as a whole, as of the last turn.
   bool IsLoading() const { return !why_.empty(); }
   const std::string& why() const { return why_; }
   api::ClientAnswer Refusal() const;
+  bool HoldsHomes() const { return IsLoading() && !is_returning_; }
+  bool withholds() const { return withholds_; }
+  bool Withholds(PlacementId placement) const { return withholds_ && IsShared(placement); }
 
   // Whether this node is sure that a quorum read of the partition finds all acknowledged writes.
   bool Knows(crdt::PartitionKey key) const;
-  // Returns the refusal of an ordered request whose partition is loading.
+  // Returns the refusal of a request whose partition is loading.
   std::optional<api::ClientAnswer> ObjectionTo(const api::KeyCommand& command) const;
+  std::optional<api::ClientAnswer> ObjectionToListing(PlacementId placement) const;
 
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
@@ -92,8 +116,21 @@ class RegionLoading final : public local::Part {
     bool can_be_asked = false;
     bool vouches = false;
     bool has_answered = false;
+    bool is_returning = false;
+  };
+  struct LoadingPeer {
+    Instant said_at;
+    bool is_returning = false;
   };
 
+  bool IsAsking() const { return doubt_ != Doubt::kNone || return_.is_open(); }
+  bool IsShared(PlacementId placement) const;
+  bool IsBehind() const;
+  void SettleReturn(Moment now);
+  bool HasServedWithoutSelf(crdt::PartitionKey key) const;
+  bool LacksServingQuorum(crdt::PartitionKey key) const;
+  void Explain();
+  local::LoadingDetails Details() const;
   void Enter(Moment now);
   void Prove();
   void Store();
@@ -105,7 +142,7 @@ class RegionLoading final : public local::Part {
   bool HasLoadingQuorum(crdt::PartitionKey key) const;
   void JudgeVouchers();
   std::string Reason() const;
-  std::string ReasonOfRows() const;
+  std::string ReasonOfGateway() const;
   std::string ReasonOfFormat() const;
   std::string Advice() const;
 
@@ -113,6 +150,7 @@ class RegionLoading final : public local::Part {
   Turn& turn_;
   Log& log_;
   local::FormatGossip& formats_;
+  const local::Liveness& liveness_;
   const LoadingOptions options_;
   const std::uint64_t nonce_;
   Doubt doubt_ = Doubt::kNone;
@@ -123,9 +161,12 @@ class RegionLoading final : public local::Part {
   bool needs_nobody_ = false;
   bool is_vouched_for_ = false;
   bool are_vouchers_judged_ = false;
+  ReturnWait return_;
+  bool withholds_ = false;
+  bool is_returning_ = false;  // It is loading for no other reason than that.
   std::map<ProcessId, Peer> peers_;
   std::optional<local::LoadingAnswer> of_gateway_;
-  std::map<NodeId, Instant> loading_peers_;  // This is when each last said so.
+  std::map<NodeId, LoadingPeer> loading_peers_;
   std::string why_;
   std::vector<RequestTag> forcing_;
   Instant started_at_{};

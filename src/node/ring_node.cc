@@ -46,7 +46,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
       feed_(ring_, turn_, replica_, options_.receiver.bytes_per_answer),
       upgrade_(ring_, turn_, log, view_change_, options_.protocol_ceiling, options_.chance),
-      loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
+      loading_(ring_, turn_, log, upgrade_.gossip(), liveness_, options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
                disk_check_, signer, log),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
@@ -107,7 +107,7 @@ void RingNode::BeginWhenJudged(Moment now) {
 }
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
-  if (!loading_.OnAnswer(from, answer) || begun_) return;
+  if (!loading_.OnAnswer(now, from, answer) || begun_ || !loading_.IsInDoubt()) return;
   peer_clocks_.Add(now, from, answer.clock_ms);
   BeginWhenJudged(now);
 }

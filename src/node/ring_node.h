@@ -137,6 +137,8 @@ class RingNode final : public Machine {
   void Begin(Moment now);
   void OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
   void SettleLoading();
+  // Whether this copy may count in a read of that process.
+  bool MayShow(ProcessId reader, PlacementId placement) const;
   void EndTurn();
   bool IsHeld() const { return !is_open_ || upgrade_.IsHeld(); }
   void Administer(RequestTag tag, const api::AdminCommand& command);

@@ -74,7 +74,8 @@ api::ClientAnswer RingNode::ServesAnswer() const {
   api::ClientAnswer answer = ReadyAnswer(now_, ring_, replica_, detector_);
   const bool is_starting = loading_.IsLoading() &&
                            (ring_.topology().regions.size() == 1 || upgrade_.began_in_format_2());
-  return answer.status == api::Status::kOk && is_starting ? loading_.Refusal() : answer;
+  const bool refuses = is_starting || loading_.withholds();
+  return answer.status == api::Status::kOk && refuses ? loading_.Refusal() : answer;
 }
 
 api::ClientAnswer RingNode::RegionAnswer(std::optional<std::uint64_t> max_lag_ms) const {

@@ -8,6 +8,11 @@
 
 namespace meridian::node {
 
+// A gateway reads for another region, which merges the row with its own.
+bool RingNode::MayShow(ProcessId reader, PlacementId placement) const {
+  return begun_ && (reader.role == Role::kGateway || !loading_.Withholds(placement));
+}
+
 // Of puts and gets, and of the copies that they leave.
 auto RingNode::ForCopies(Moment now, ProcessId from) {
   const NodeId node{from.number};
@@ -16,10 +21,11 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
         if (TimeLeft(from, m)) replica_server_.OnReplicate(from, std::move(m));
       },
       [=, this](const local::ReadRow& m) {
-        if (TimeLeft(from, m)) replica_server_.OnReadRow(from, m, begun_);
+        if (TimeLeft(from, m)) replica_server_.OnReadRow(from, m, MayShow(from, m.key.placement));
       },
       [=, this](const local::ReadRange& m) {
-        if (TimeLeft(from, m)) replica_server_.OnReadRange(from, m, begun_);
+        if (TimeLeft(from, m))
+          replica_server_.OnReadRange(from, m, MayShow(from, m.partition.placement));
       },
       [=, this](local::RangeRead& m) { coordinator_.OnRangeRead(node, std::move(m)); },
       [=, this](const local::KeepHint& m) { replica_server_.OnKeepHint(now, from, m); },
@@ -221,11 +227,11 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       [=, this](const local::LoadingQuestion& m) { loading_.OnQuestion(now, from, m); },
       [=, this](const local::LoadingAnswer& m) { OnLoadingAnswer(now, from, m); },
       [=, this](const local::RegionReturn& m) {
-        loading_.OnReturn(from, m);
+        loading_.OnReturn(now, from, m);
         region_readiness_.OnReturn(m);
       },
       [=, this](const local::RegionStanding& m) {
-        loading_.OnReturn(from, m.returned);
+        loading_.OnReturn(now, from, m.returned);
         region_readiness_.OnStanding(now, from, m);
         budget_.OnStanding(now, m);
       },

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "api/loading.h"
 #include "base/hash.h"
 #include "redis/activity.h"
 #include "redis/commands/sentinel_commands.h"
@@ -108,12 +109,11 @@ InfoLines MemorySection(const Call& call) {
 }
 
 InfoLines PersistenceSection(const Call& call) {
-  return {{"loading", call.around->WhyLoading().empty() ? "0" : "1"},
-          {"async_loading", "0"},
-          {"rdb_bgsave_in_progress", "0"},
-          {"aof_enabled", "0"},
-          {"aof_rewrite_in_progress", "0"},
-          {"aof_rewrite_scheduled", "0"}};
+  const std::string why = call.around->WhyLoading();
+  const bool serves = why.empty() || (call.database.is_home && api::SparesHomes(why));
+  return {{"loading", serves ? "0" : "1"},  {"async_loading", "0"},
+          {"rdb_bgsave_in_progress", "0"},  {"aof_enabled", "0"},
+          {"aof_rewrite_in_progress", "0"}, {"aof_rewrite_scheduled", "0"}};
 }
 
 InfoLines StatsSection(const Call& call) {

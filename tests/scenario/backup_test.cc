@@ -8,6 +8,7 @@
 #include "base/fail_stop.h"
 #include "base/hash.h"
 #include "sim/scenario.h"
+#include "support/end_of_loading.h"
 #include "support/fourth_region.h"
 
 namespace meridian::sim {
@@ -59,6 +60,7 @@ TEST_F(BackupTest, WhatOnlyItHasIsShippedAndWhatWasCollectedSinceStaysDeleted) {
   s.Crash(Scenario::Gateway(2));
   Wipe();
   Restore(backup);
+  ForceEndOfLoading(s, {2});
   EXPECT_THAT(s.Get(kWest, "kept").values, ElementsAre("old"));
   s.Restart(Scenario::Gateway(2));
   s.RunFor(seconds(40));
@@ -79,6 +81,7 @@ TEST_F(BackupTest, ANewerBackupOverAnOlderOneTakesAwayWhatWasDeletedBetween) {
   s.Crash(Scenario::Gateway(2));
   Wipe();
   for (const Bytes& backup : {older, newer, older}) Restore(backup);
+  ForceEndOfLoading(s, {2});
   EXPECT_EQ(s.Get(kWest, "deleted").status, Status::kNotFound);
 }
 
@@ -270,6 +273,7 @@ TEST_F(LaterEpochBackupTest, EmptyNodesAreHandedOneFirstViewAndServeTheBackupWit
   EXPECT_EQ(s.cluster().ring(kComer).format(), kNewestFormat);
 
   Restore(4, backup);
+  ForceEndOfLoading(s, {4});
   ExpectKeysIn(4);
   s.Restart(Scenario::Gateway(4));
   EXPECT_EQ(s.RunUntilQuiet(), "");

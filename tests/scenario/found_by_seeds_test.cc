@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "sim/scenario.h"
+#include "support/end_of_loading.h"
 
 namespace meridian::sim {
 namespace {
@@ -107,6 +108,7 @@ TEST(FoundBySeedsTest, ADeleteThatWasPassedOnIsNotDoneAgainByTheNextLifeOfItsPri
       s.Restart(primary);
     }
     s.RunFor(milliseconds(100));
+    ForceEndOfLoading(s, {1});  // The second copy must still be under way.
     ASSERT_EQ(s.Put(s.PrimariesOf(1, key).front(), key, "new").status, Status::kOk);
     s.RunFor(seconds(10));
     EXPECT_THAT(s.Get(stranger, key).values, ElementsAre("new"));

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "sim/scenario.h"
+#include "support/end_of_loading.h"
 
 namespace meridian::sim {
 namespace {
@@ -140,6 +141,7 @@ TEST_F(HintsTest, AHintThatArrivesTwiceChangesNothing) {
   ASSERT_EQ(put.status, Status::kOk);
   Restart({primaries[1], primaries[2]});
   s.RunFor(seconds(2));
+  AwaitEndOfLoading(s);
   ASSERT_EQ(s.Put(primaries[1], "key", "w", {.context = put.context}).status, Status::kOk);
   s.RunFor(seconds(8));
   ExpectHome({"w"});

@@ -6,6 +6,7 @@
 #include "api/pages.h"
 #include "base/fail_stop.h"
 #include "sim/scenario.h"
+#include "support/end_of_loading.h"
 
 namespace meridian::sim {
 namespace {
@@ -114,6 +115,7 @@ TEST_F(LinesTest, ARegionThatHasLostAFoldAcknowledgesNoIdThatItHides) {
   }
   for (std::uint32_t number = 1; number <= 3; ++number) s.Restart(Scenario::Node(2, number));
   s.RunFor(seconds(10));
+  ForceEndOfLoading(s, {2});
   EXPECT_EQ(Count(kWest, late).status, Status::kGone);
   EXPECT_EQ(Count(kWest, Id(100)).status, Status::kOk);
   EXPECT_EQ(Count(kWest).status, Status::kOk);

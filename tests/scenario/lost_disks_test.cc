@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "sim/scenario.h"
+#include "support/end_of_loading.h"
 
 namespace meridian::sim {
 namespace {
@@ -66,7 +67,7 @@ TEST_F(LostDisksTest, WhileItIsFilledItIsNotReadFromAndTakesWrites) {
   s.Crash(three);
   ComeBackEmpty(two);
   s.RunFor(seconds(20));
-  EXPECT_THAT(s.Get(two, "milk", AtOne()).values, ElementsAre("2 litres")) << "another's answer";
+  EXPECT_THAT(s.Get(two, "milk", AtOne()).message, testing::HasSubstr("is loading"));
   EXPECT_EQ(s.Put(one, "bread", "rye").status, Status::kOk) << "W = 2: it counts";
   Asking brief;
   brief.timeout_ms = 500;
@@ -199,7 +200,7 @@ TEST_F(LostDisksTest, ARegionThatIsLostWhollyComesBackFromTheOthers) {
   for (const ProcessId node : {one, two, three}) s.Crash(node);
   for (const ProcessId node : {one, two, three}) s.LoseDisk(node);
   for (const ProcessId node : {one, two, three}) s.Restart(node);
-  s.RunFor(seconds(3));
+  AwaitEndOfLoading(s);
   ASSERT_EQ(s.Put(one, "new", "here").status, Status::kOk);
   EXPECT_EQ(s.RunUntilQuiet(), "");
   for (const char* key : {"milk", "eggs", "bread", "salt"}) {

@@ -2,6 +2,7 @@
 // was acknowledged is lost, whoever crashes meanwhile.
 
 #include "support/changing_ring.h"
+#include "support/end_of_loading.h"
 
 namespace meridian::sim {
 namespace {
@@ -144,6 +145,7 @@ TEST_F(MembersTest, ACrashOfAnybodyAtAnyStepDelaysItOnly) {
     s.RunFor(milliseconds(97));
   }
   EXPECT_EQ(RunUntilComplete(), "");
+  AwaitEndOfLoading(s);
   ExpectAllThere(4);
   EXPECT_EQ(s.RunUntilQuiet(), "");
   EXPECT_EQ(s.Violated(), "");

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "support/end_of_loading.h"
 #include "support/used_store.h"
 
 namespace meridian::sim {
@@ -204,6 +205,7 @@ TEST(PausedLinkTest, RowsAndPagesWaitAndNoneIsLost) {
   store.Apply(next);
   store.s.RunFor(seconds(5));
   const std::size_t arrived = store.arrived;
+  ForceEndOfLoading(store.s, {2});
   ASSERT_EQ(store.s.Put(Scenario::Node(1, 1), "out", "v").status, api::Status::kOk);
   ASSERT_EQ(store.s.Put(Scenario::Node(2, 1), "back", "v").status, api::Status::kOk);
   store.s.RunFor(seconds(30));

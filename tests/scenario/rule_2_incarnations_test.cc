@@ -10,6 +10,7 @@
 #include <gmock/gmock.h>
 
 #include "sim/scenario.h"
+#include "support/end_of_loading.h"
 
 namespace meridian::sim {
 namespace {
@@ -68,6 +69,7 @@ TEST(Rule2Test, AnAckToTheProcessThatWasDoesNotCountForTheProcessThatIs) {
   s.Crash(coordinator);
   s.Restart(coordinator);
   s.RunFor(std::chrono::milliseconds(1500));  // it begins without the word of `replica` on its disk
+  AwaitEndOfLoading(s);
 
   s.Cut(coordinator, replica);
   s.Cut(coordinator, Scenario::Node(1, 3));

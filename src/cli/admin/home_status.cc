@@ -5,6 +5,7 @@
 #include <optional>
 #include <tuple>
 
+#include "api/loading.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/probe.h"
 #include "cli/text.h"
@@ -128,7 +129,10 @@ void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
 // Such a home serves whenever its region has a quorum, unless a node there says why it does not.
 void AddHomeWithoutStandbys(const std::string& name, const topology::Region& region, View& view) {
   const std::vector<Answer> answers = AskNodesOf(region);
-  const bool serves = std::ranges::any_of(answers, &Answer::is_ready);
+  const bool serves = std::ranges::any_of(answers, [](const Answer& answer) {
+    return answer.is_ready ||
+           (answer.status && api::SparesHomes(answer.status->value("why_not", std::string())));
+  });
   view.json[name] = {{"home", region.name}, {"serves", serves}, {"survives", nullptr}};
   if (const std::string hindrance = HindranceIn(answers, name); !hindrance.empty())
     return AddHindrance(name, hindrance, view);

@@ -5,10 +5,12 @@
 #include <future>
 
 #include "api/clocks.h"
+#include "api/loading.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
 #include "io/http/percent_encoding.h"
 #include "io/loop/clocks.h"
+#include "io/process/this_process.h"
 
 namespace meridian::cli {
 namespace {
@@ -106,7 +108,20 @@ Answer Ask(const topology::Address& http) {
 
 bool IsReady(const topology::Address& http) {
   io::HttpClient client(UrlOf(http), kProbeTimeout);
-  return IsReadyOver(client);
+  const Result<io::HttpReply> reply = client.Fetch({.path = "/ready"});
+  if (!reply || reply->status == 200) return reply.has_value();
+  if (reply->body.find(api::LoadingRefusal("").message) == std::string::npos) return false;
+  const std::optional<json> status = StatusOf(http);
+  return status && status->value("awaits_other_regions", false);
+}
+
+void AwaitReturn(const topology::Address& http, Duration patience) {
+  const Instant deadline = io::Now().monotonic + patience;
+  while (io::Now().monotonic < deadline) {
+    const std::optional<json> status = StatusOf(http);
+    if (!status || !api::SparesHomes(status->value("why_loading", std::string()))) return;
+    io::SleepFor(std::chrono::milliseconds(50));
+  }
 }
 
 std::vector<Answer> AskAll(const std::vector<topology::Address>& http) {

@@ -17,9 +17,12 @@
 namespace meridian::cli {
 
 // Whether requests at local_quorum would succeed there now.
+// A node that only waits for other regions counts as ready, because that can take any time.
 bool IsReady(const topology::Address& http);
 // Whether it has started, though its peers may be down.
 bool HasStarted(const topology::Address& http);
+// Waits while the node has its disk, and loads what its region has missed.
+void AwaitReturn(const topology::Address& http, Duration patience);
 // Whether it is a node that runs, and is not a member of the ring yet.
 bool AwaitsPlace(const topology::Address& http);
 // Nothing if it does not answer with a JSON object.

@@ -1,5 +1,5 @@
-// How a node that has lost its disk finds out whether its region still knows what it held. Both
-// messages are new in protocol 4.
+// How a node that has started finds out whether its region still knows what it held, and holds what
+// it has missed. Both messages are new in protocol 4, and their details in protocol 6.
 //
 //     to a node      "do you have what you acknowledged?"
 //     to a gateway   "does this region hold what the others had when you first heard this nonce?"
@@ -14,16 +14,33 @@
 
 namespace meridian::local {
 
+struct LoadingDetails {
+  // The node that sends this does not doubt its disk, and only waits for what its region has
+  // missed.
+  bool is_returning = false;
+  // The gateway that sends this lacks only what it cannot get now. That suffices for such a node.
+  bool has_given_up = false;
+
+  friend bool operator==(const LoadingDetails&, const LoadingDetails&) = default;
+  bool empty() const { return *this == LoadingDetails{}; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(is_returning, has_given_up);
+  }
+};
+
 struct LoadingQuestion {
   static constexpr std::uint8_t kNumber = 158;
   static constexpr Needs kNeeds{};
 
   std::uint64_t nonce = 0;  // It differs at every start.
   bool is_loading = false;  // The sender refuses ordered requests.
+  LoadingDetails details{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(nonce, is_loading);
+    codec::Trailing(archive, details);
   }
 };
 
@@ -37,10 +54,12 @@ struct LoadingAnswer {
   // A gateway also tells why not.
   std::uint64_t missing = 0;       // So many mutations of the other regions are not here.
   std::vector<RegionId> silent{};  // These have not told what they hold.
+  LoadingDetails details{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(nonce, holds_all, clock_ms, missing, silent);
+    codec::Trailing(archive, details);
   }
 };
 

@@ -36,7 +36,7 @@ std::unique_ptr<HomeLogs> HomeService::MakeLogs() {
     return is_leaving_ ? std::vector<NodeId>() : host_.forwarder.choice().Candidates(now, list);
   };
   const auto has_loaded = [this](crdt::PartitionKey key) {
-    return host_.loading.Knows(key) && !host_.loading.IsLoading();
+    return host_.loading.Knows(key) && !host_.loading.HoldsHomes();
   };
   return std::make_unique<HomeLogs>(
       HomeLogsHost{ring_, host_.turn, host_.log, host_.coordinator.replica(), host_.ordering,

@@ -13,6 +13,12 @@ constexpr Duration kSilentAfter = std::chrono::seconds(3);
 constexpr Duration kRenewGoalAfter = std::chrono::seconds(5);
 // By then release 0.3 has had two reports of its nodes. Its answers are large, and come at once.
 constexpr Duration kHoldingsSettleIn = std::chrono::seconds(1);
+// A node with an intact disk waits so long for a region that is not heard at all.
+constexpr Duration kSilentRegionIsGiven = std::chrono::seconds(5);
+// It waits so long for nodes to report, here or in a region whose gateways are heard.
+constexpr Duration kAbsentNodesAreGiven = std::chrono::seconds(10);
+// A gateway that has just started offers nothing yet, so it is told again what is held here.
+constexpr Duration kAskForRowsAgainAfter = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -33,16 +39,20 @@ void LoadingCheck::OnQuestion(Moment now, ProcessId from, const local::LoadingQu
     asker = {question.nonce, now.monotonic};
     Restart(now);
   }
+  first_asked_at_ = std::min(first_asked_at_, now.monotonic);
   asker.asked_at = now.monotonic;
+  asker.is_returning = question.details.is_returning;
   if (!asker.is_cleared && now.monotonic >= next_step_) Step(now);
   local::LoadingAnswer answer = asker.is_cleared ? local::LoadingAnswer{0, true} : state_;
   answer.nonce = question.nonce;
   answer.clock_ms = EpochMilliseconds(now.wall);
+  answer.details.has_given_up = asker.is_returning && has_given_up_;
   turn_.Send(from, local::Pack(answer));
 }
 
 void LoadingCheck::Restart(Moment now) {
-  began_ = next_step_ = now.monotonic;
+  began_ = next_step_ = progressed_at_ = now.monotonic;
+  has_given_up_ = false;
   epoch_ = ring_.topology().epoch;
   goals_.clear();
 }
@@ -63,12 +73,75 @@ void LoadingCheck::Step(Moment now) {
     }
     for (const auto& [key, dots] : *goal.dots) wanted[key].Merge(dots);
   }
-  if (!replicas_.ready() || replicas_.ReportedSince() < began_) return;
-  state_.missing = CountMissing(wanted);
+  const bool has_reports = replicas_.ready() && replicas_.ReportedSince() >= began_;
+  if (has_reports) state_.missing = CountMissing(wanted);
   has_found_missing_ = missing_before == 0 && state_.missing != 0;
-  if (state_.missing != 0 || !state_.silent.empty()) return;
+  if (!has_reports || state_.missing != 0 || !state_.silent.empty()) {
+    return StepOfReturn(now, missing_before);
+  }
   for (auto& [node, asker] : askers_) asker.is_cleared = true;
   goals_.clear();
+}
+
+void LoadingCheck::StepOfReturn(Moment now, std::uint64_t missing_before) {
+  const auto returns = [](const auto& asker) { return asker.second.is_returning; };
+  has_given_up_ = false;
+  if (std::ranges::none_of(askers_, returns)) return;
+  has_given_up_ = !LacksWhatCanCome(now);
+  if (state_.missing == 0 || state_.missing != missing_before) progressed_at_ = now.monotonic;
+  if (now.monotonic - progressed_at_ < kAskForRowsAgainAfter) return;
+  progressed_at_ = now.monotonic;
+  has_found_missing_ = true;
+}
+
+bool LoadingCheck::IsSilent(Moment now, RegionId region) const {
+  Instant heard_at = first_asked_at_;
+  for (const auto& [process, gateway] : gateways_) {
+    if (process.region == region) heard_at = std::max(heard_at, gateway.heard_at);
+  }
+  return now.monotonic - heard_at >= kSilentRegionIsGiven;
+}
+
+std::set<RegionId> LoadingCheck::StalledRegions(Moment now) const {
+  std::set<RegionId> regions;
+  for (const topology::Region& region : ring_.topology().regions) {
+    if (region.id == ring_.self().region || IsSilent(now, region.id)) continue;
+    const auto goal = goals_.find(region.id);
+    const bool is_mute =
+        goal != goals_.end() &&
+        now.monotonic >= kAbsentNodesAreGiven + std::max(began_, goal->second.ask_at);
+    if (is_mute || ring_.topology().LinkBetween(ring_.self().region, region.id).paused)
+      regions.insert(region.id);
+  }
+  return regions;
+}
+
+bool LoadingCheck::HasQuorumFor(crdt::PartitionKey key, const crdt::SeenVector& dots) const {
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  if (list == nullptr) return false;
+  const auto holders = static_cast<std::size_t>(std::ranges::count_if(
+      list->Primaries(), [&](NodeId node) { return replicas_.Offers(node, key, dots); }));
+  return holders + replicas_.Lacking(key, dots).size() > list->primaries / 2;
+}
+
+// The others pass on the writes of a silent region, but not those of one that this gateway hears.
+bool LoadingCheck::LacksWhatCanCome(Moment now) const {
+  const std::set<RegionId> stalled = StalledRegions(now);
+  const auto can_come = [&](Actor actor) { return !stalled.contains(actor.region()); };
+  const bool awaits_nodes = now.monotonic - began_ < kAbsentNodesAreGiven;
+  for (const auto& [region, goal] : goals_) {
+    if (stalled.contains(region) || IsSilent(now, region)) continue;
+    if (!goal.dots || (awaits_nodes && replicas_.ReportedSince() < began_)) return true;
+    for (const auto& [key, dots] : *goal.dots) {
+      if (!std::ranges::binary_search(replicas_.partitions(), key) ||
+          ring_.IsJoining(key.placement)) {
+        continue;
+      }
+      const crdt::SeenVector lacking = dots.Only(can_come).Without(replicas_.LiveHeld(key));
+      if (!lacking.empty() && (awaits_nodes || HasQuorumFor(key, lacking))) return true;
+    }
+  }
+  return false;
 }
 
 void LoadingCheck::Ask(Moment now, RegionId region, Goal& goal) {

@@ -7,11 +7,15 @@
 // Nothing from before the question counts, because this process may have outlived the disks. The
 // goal does not grow, so it is reached under load. It shrinks when a later answer lacks a part of
 // it, which was then lost over there before it could be sent.
+//
+// A node with an intact disk is also told when nothing more can be had: the regions that hold the
+// rest are silent or paused, or the partitions that lack it have no quorum here.
 
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "base/turn.h"
@@ -40,7 +44,7 @@ class LoadingCheck {
 
   // Whether some node of this region has lately said that it is loading.
   bool IsLoading(Moment now) const;
-  // Returns true once for each check that finds mutations missing.
+  // Returns true when a check finds mutations missing, and again while none of them arrives.
   bool TakeHasFoundMissing() { return std::exchange(has_found_missing_, false); }
 
  private:
@@ -49,6 +53,7 @@ class LoadingCheck {
     std::uint64_t nonce = 0;
     Instant asked_at;
     bool is_cleared = false;
+    bool is_returning = false;
   };
   struct Gateway {
     Instant heard_at;
@@ -65,6 +70,12 @@ class LoadingCheck {
   void Ask(Moment now, RegionId region, Goal& goal);
   void Take(Moment now, Goal& goal, const std::vector<crdt::PartitionSeen>& partitions);
   std::uint64_t CountMissing(const Dots& wanted) const;
+  void StepOfReturn(Moment now, std::uint64_t missing_before);
+  bool IsSilent(Moment now, RegionId region) const;
+  // Returns the regions that may be heard, but send nothing.
+  std::set<RegionId> StalledRegions(Moment now) const;
+  bool HasQuorumFor(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
+  bool LacksWhatCanCome(Moment now) const;
 
   const topology::Ring& ring_;
   const ReplicaProgress& replicas_;
@@ -76,7 +87,10 @@ class LoadingCheck {
   Epoch epoch_;  // The goals are for the placements of this one.
   Instant began_{};
   Instant next_step_{};
+  Instant first_asked_at_ = kNever;
+  Instant progressed_at_{};
   local::LoadingAnswer state_;
+  bool has_given_up_ = false;
   bool has_found_missing_ = false;
 };
 
