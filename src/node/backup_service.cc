@@ -241,6 +241,9 @@ api::ClientAnswer BackupService::Take(api::BackupPage page) {
                    "restore again");
   }
   if (page.after.empty()) {
+    const crdt::SeenVector unknown = page.seen.Without(replica_.log().Seen(page.partition));
+    replica_.minter().RenewAbove(page.partition,
+                                 local::HighestIncarnationIn(unknown, replica_.ring().self()));
     pass_.emplace(page.partition);
     expected_ = {page.partition, page.seen, {}, {}, {}};
   }

@@ -77,7 +77,10 @@ void RegionLoading::Start(Moment now, bool has_mark) {
 
 void RegionLoading::Begin(Moment now, bool is_outdated) {
   has_begun_ = true;
-  if (is_outdated) Enter(now);
+  if (is_outdated) {
+    Enter(now);
+    Explain();
+  }
   return_.Renew(now.monotonic);
   if (return_.is_open()) next_step_ = now.monotonic;
 }
@@ -157,7 +160,8 @@ void RegionLoading::AskAll(Role role) {
   }
 }
 
-void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question) {
+void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question,
+                               std::uint32_t incarnation) {
   if (question.is_loading) {
     loading_peers_[{from.number}] = {now.monotonic, question.details.is_returning};
   } else {
@@ -166,6 +170,8 @@ void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQ
   const bool vouches = has_begun_ && doubt_ == Doubt::kNone;
   local::LoadingAnswer answer{question.nonce, vouches, EpochMilliseconds(now.wall)};
   answer.details = Details();
+  if (Supports(formats_.known(), Capability::kLoadingOnReturn))
+    answer.details.incarnation = incarnation;
   turn_.Send(from, Pack(answer));
 }
 

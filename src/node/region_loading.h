@@ -18,7 +18,8 @@
 //       or a gateway finds that the region holds what all others had after this start
 //       or nothing more can be had (return_wait.h), and the disk is not in doubt
 //
-// It then refuses all requests for them, and counts in no read quorum. Homes are not affected.
+// It then refuses all requests for them, counts in no read quorum, and mints no dots for them. The
+// answers tell which incarnations it has used there. Homes are not affected.
 //
 // Peers of release 0.3 cannot be asked. Its nodes always vouch, and its gateways are believed when
 // they say that the region has returned.
@@ -68,7 +69,9 @@ class RegionLoading final : public local::Part {
   void Heard(ProcessId from, Protocol speaks) {
     if (IsAsking() || !has_begun_) Meet(from, speaks);
   }
-  void OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question);
+  // `incarnation` is the asker's highest in this node's copies of shared placements.
+  void OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question,
+                  std::uint32_t incarnation);
   // Returns false if the answer is for another start.
   bool OnAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
   // Whether a node that was asked has yet to answer, in the first moments of this start.

@@ -107,8 +107,22 @@ void RingNode::BeginWhenJudged(Moment now) {
 }
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
-  if (!loading_.OnAnswer(now, from, answer) || begun_ || !loading_.IsInDoubt()) return;
-  peer_clocks_.Add(now, from, answer.clock_ms);
+  if (!loading_.OnAnswer(now, from, answer)) return;
+  if (begun_) {
+    disk_check_.OnUsed(answer.details.incarnation, may_have_shared_);
+  } else if (loading_.IsInDoubt()) {
+    peer_clocks_.Add(now, from, answer.clock_ms);
+  }
+  BeginWhenJudged(now);
+}
+
+// A gateway's first order precedes this start's first report to it, so it names an earlier start.
+// That gateway would take the reports of the same incarnation for old ones.
+void RingNode::OnFirstOrder(Moment now, const local::FeedOrder& order) {
+  const auto used = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(order.incarnation, local::kIncarnationTold));
+  known_to_gateways_ = std::max(known_to_gateways_, used);
+  if (begun_) disk_check_.OnUsed(used, false);
   BeginWhenJudged(now);
 }
 
@@ -116,6 +130,12 @@ void RingNode::SettleLoading() {
   if (!loading_.HasWork()) return;
   const bool has_room = options_.Room(ring_) != DiskRoom::kNone;
   if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room)) disk_check_.LookAtOwnDots();
+  if (begun_ && !may_have_shared_ && !loading_.withholds()) {
+    disk_check_.OnUsed(disk_check_.SharedIncarnationOf({ring_.self().number}), false);
+    BeginWhenJudged(now_);
+  }
+  may_have_shared_ = may_have_shared_ || !loading_.withholds();
+  replica_.minter().HoldShared(loading_.withholds());
 }
 
 // Draws the next incarnation: at the start, and when this disk turns out late to be an old one.
@@ -137,9 +157,11 @@ void RingNode::Begin(Moment now) {
   // An old copy may hide a start of a moment ago, of which no peer has heard.
   const bool is_old = disk_check_.must_fill() && !disk_check_.is_empty();
   const std::uint32_t used =
-      std::max({disk_check_.known_incarnation(), peer_clocks_.IncarnationReached(now),
-                is_old ? local::IncarnationAt(now.wall) : 0});
+      std::max({disk_check_.known_incarnation(), known_to_gateways_,
+                peer_clocks_.IncarnationReached(now), is_old ? local::IncarnationAt(now.wall) : 0});
   replica_.minter().Begin(now, used, options_.chance);
+  may_have_shared_ = !loading_.withholds();
+  replica_.minter().HoldShared(loading_.withholds());
   disk_check_.Begin(now);
   coordinator_.Start();
   coordinator_.ReadAgain(now);
@@ -202,6 +224,8 @@ void RingNode::Decode(Moment now, Message message, local::Addressee addressee) {
     }
     return;
   }
+  const auto* const order = std::get_if<local::FeedOrder>(&*decoded);
+  if (order != nullptr && ordering_gateways_.insert(message.from).second) OnFirstOrder(now, *order);
   const bool is_stale = !addressee.empty() && addressee.incarnation != detector_.own().incarnation;
   if (is_stale && IsOnlyForAddressee(ring_, *decoded)) return;
   Take(now, {{std::move(message), *std::move(decoded), now.monotonic}, {}, bytes});

@@ -10,6 +10,7 @@
 
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "base/parked_work.h"
@@ -136,6 +137,7 @@ class RingNode final : public Machine {
   void BeginWhenJudged(Moment now);
   void Begin(Moment now);
   void OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
+  void OnFirstOrder(Moment now, const local::FeedOrder& order);
   void SettleLoading();
   // Whether this copy may count in a read of that process.
   bool MayShow(ProcessId reader, PlacementId placement) const;
@@ -249,6 +251,9 @@ class RingNode final : public Machine {
   Moment now_;            // of the latest event
   bool is_open_ = false;  // The disk is not touched before.
   bool begun_ = false;
+  bool may_have_shared_ = false;  // The present actor has been free to mint for shared placements.
+  std::set<ProcessId> ordering_gateways_;
+  std::uint32_t known_to_gateways_ = 0;  // An earlier start has reported under this incarnation.
   bool is_left_out_ = ring_.IsLeftOut({ring_.self().number});  // as of the last view
   Instant next_checkpoint_ = kNever;
   Instant sync_by_ = kNever;  // Then lazy writes are synced, if nothing else has done that.

@@ -224,7 +224,9 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
       [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },
       [=, this](const local::HandedOver& m) { view_change_.OnHandedOver(now, m); },
-      [=, this](const local::LoadingQuestion& m) { loading_.OnQuestion(now, from, m); },
+      [=, this](const local::LoadingQuestion& m) {
+        loading_.OnQuestion(now, from, m, disk_check_.SharedIncarnationOf({from.number}));
+      },
       [=, this](const local::LoadingAnswer& m) { OnLoadingAnswer(now, from, m); },
       [=, this](const local::RegionReturn& m) {
         loading_.OnReturn(now, from, m);

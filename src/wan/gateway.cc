@@ -113,7 +113,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     if (TakePage(message)) return;
     Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
     if (!decoded) return refuse(decoded.error());
-    FromNode(now, message.from, message.view, std::move(*decoded));
+    FromNode(now, message, std::move(*decoded));
     if (view_change_.TakeAdopted()) FollowView();
   } else {
     Result<WanMessage> decoded = UnpackWanMessage(message.body);
@@ -160,8 +160,9 @@ void GatewayNode::OnLastWords(const local::LastWords& told) {
   }
 }
 
-void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
-                           local::RingMessage message) {
+void GatewayNode::FromNode(Moment now, const Message& envelope, local::RingMessage message) {
+  const ProcessId from = envelope.from;
+  const std::uint64_t view = envelope.view;
   const NodeId node{from.number};
   heard_[node] = now.monotonic;
   copies_.OnHeard(node);
@@ -205,7 +206,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](const local::LiveGossip& m) {
             if (!m.entries.empty()) ailments_[node] = {now.monotonic, m.entries.front().health};
           },
-          [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, from, view, m); },
+          [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, envelope, m); },
           [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
           [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
           [&](const local::HandedOver& m) { OnHandedOver(now, m); },
@@ -351,10 +352,11 @@ void GatewayNode::OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& a
 }
 
 // Clients wait, so what is missing is asked for at once instead of at the next exchange.
-void GatewayNode::OnLoadingQuestion(Moment now, ProcessId from, std::uint64_t view,
+void GatewayNode::OnLoadingQuestion(Moment now, const Message& envelope,
                                     const local::LoadingQuestion& question) {
-  if (view > ring_.view()) return;  // The node may know of regions that this gateway would not ask.
-  loading_.OnQuestion(now, from, question);
+  // The node may know of regions that this gateway would not ask.
+  if (envelope.view > ring_.view()) return;
+  loading_.OnQuestion(now, envelope.from, std::min(envelope.speaks, formats_.speaks()), question);
   if (loading_.TakeHasFoundMissing() && IsFirst()) ExchangeHeldDots(now);
 }
 

@@ -101,7 +101,7 @@ class GatewayNode final : public Machine {
   // Whether batches of other regions could be stored and rows be read for them now.
   api::ClientAnswer ReadyAnswer(Moment now) const;
   // `view`: of the sender.
-  void FromNode(Moment now, ProcessId from, std::uint64_t view, local::RingMessage message);
+  void FromNode(Moment now, const Message& envelope, local::RingMessage message);
   // Returns the message, unless it is for another gateway or only a fragment. `began` is set to
   // when it began to arrive.
   std::optional<Message> Unwrap(Moment now, Message message, Instant& began);
@@ -132,7 +132,7 @@ class GatewayNode final : public Machine {
   void OnFeed(const local::FeedRows& rows);
   void OnReport(Moment now, RegionId from, const RegionReport& report);
   void OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask);
-  void OnLoadingQuestion(Moment now, ProcessId from, std::uint64_t view,
+  void OnLoadingQuestion(Moment now, const Message& envelope,
                          const local::LoadingQuestion& question);
   void OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer, Instant began);
   void OnPiece(Moment now, ProcessId from, const BatchPiece& piece);

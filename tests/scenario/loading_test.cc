@@ -1,4 +1,4 @@
-// A region that starts on empty or restored disks refuses what promises an order until it has
+// A region that starts on empty or restored disks refuses its clients until it has
 // caught up, and nothing that it writes replaces what it has forgotten.
 
 #include <gmock/gmock.h>
@@ -92,7 +92,7 @@ TEST_F(LoadingTest, AWipedRegionDoesNotGiveAHeldLockAgainThoughItsGatewayHasSurv
   EXPECT_EQ(RegionReadiness(), Status::kOk);
 }
 
-TEST_F(LoadingTest, OnlyWhatPromisesAnOrderIsRefusedAndSilentRegionsAreNamed) {
+TEST_F(LoadingTest, AllRequestsAreRefusedAndSilentRegionsAreNamed) {
   HoldLockEverywhere();
   s_.Crash(Scenario::Gateway(3));
   Wipe(NodesOf(1));
@@ -116,9 +116,9 @@ TEST_F(LoadingTest, OnlyWhatPromisesAnOrderIsRefusedAndSilentRegionsAreNamed) {
   const api::ClientAnswer refused = s_.Ask(kOne, claim);
   EXPECT_EQ(refused.status, Status::kUnavailable);
   EXPECT_THAT(refused.message, names_the_way_out);
-  EXPECT_EQ(s_.Put(kOne, "milk", "2 litres").status, Status::kOk);
-  EXPECT_EQ(s_.Get(kOne, "milk").status, Status::kOk);
-  EXPECT_EQ(s_.Ask(kOne, api::GetReadiness{}).status, Status::kOk);
+  EXPECT_THAT(s_.Put(kOne, "milk", "2 litres").message, names_the_way_out);
+  EXPECT_THAT(s_.Get(kOne, "milk").message, names_the_way_out);
+  EXPECT_THAT(s_.Ask(kOne, api::GetReadiness{}).message, names_the_way_out);
   EXPECT_EQ(RegionReadiness(), Status::kUnavailable);
 }
 
@@ -142,7 +142,6 @@ TEST_F(LoadingTest, ARestartDoesNotEndTheWaitAndDoesNotUndoForce) {
   Force();
   EXPECT_EQ(TakeLock(kOne), "+OK");
   Restart(NodesOf(1), [](ProcessId) {});
-  EXPECT_EQ(Say(kOne, {"PING"}), "+PONG");
   EXPECT_EQ(OnceLoaded({"GET", "lock"}), "mine");
 }
 
@@ -168,13 +167,13 @@ TEST_F(LoadingTest, AForcedRegionAddsToTheCountsThatItHasForgotten) {
   }
 }
 
-TEST_F(LoadingTest, ARegionThatReturnsWithItsDisksServesAtOnceButNotOneWithCopiesOfThem) {
+TEST_F(LoadingTest, ARegionThatIsCutOffServesWithItsDisksButNotOneWithCopiesOfThem) {
   s_.RunFor(seconds(2));
   for (const ProcessId node : NodesOf(1)) s_.BackUp(node);
   HoldLockEverywhere();
   Isolate();
   Restart(NodesOf(1), [](ProcessId) {});
-  EXPECT_EQ(Say(kOne, {"PING"}), "+PONG");
+  EXPECT_EQ(OnceLoaded({"PING"}), "+PONG");
   Restart(NodesOf(1), [this](ProcessId node) {
     s_.RestoreDisk(node);
     s_.cluster().MarkCopied(node);
@@ -266,6 +265,28 @@ TEST_F(LoadingTest, ANodeThatFindsALaterIncarnationOfItsOwnBeginsAboveIt) {
   ASSERT_EQ(OnceLoaded({"PING"}), "+PONG");
   s_.RunFor(seconds(3));
   EXPECT_GT(s_.cluster().ring_node(kOne).replica().actor(), before);
+}
+
+// The gateway is the only one that could tell, and it is down at first.
+TEST_F(LoadingTest, AClockThatRepeatsItselfLosesNoPut) {
+  const auto boot = [this, boot_time = s_.cluster().at(kOne).Now().wall](const Bytes& key) {
+    s_.Crash(Scenario::Gateway(1));
+    Restart(NodesOf(1), [&](ProcessId node) {
+      s_.LoseDisk(node);
+      s_.StepClock(node, boot_time - s_.cluster().at(node).Now().wall);
+    });
+    s_.RunFor(seconds(10));
+    EXPECT_EQ(s_.Put(kOne, key, "early").status, Status::kUnavailable);
+    s_.Restart(Scenario::Gateway(1));
+    ASSERT_EQ(OnceLoaded({"GET", "lock"}), "$-1");
+    s_.RunFor(seconds(3));
+    ASSERT_EQ(s_.Put(kOne, key, "paid").status, Status::kOk);
+    ASSERT_EQ(s_.RunUntilQuiet(), "");
+  };
+  boot("first");
+  boot("second");
+  EXPECT_THAT(s_.Get(Scenario::Node(2, 1), "second").values, testing::ElementsAre("paid"));
+  EXPECT_EQ(s_.Violated(), "");
 }
 
 class LoadingOfTwoRegionsTest : public LoadingTest {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/codec.h"
+#include "local/messages/disk_messages.h"
 #include "local/messages/message.h"
 
 namespace meridian::local {
@@ -20,12 +21,17 @@ struct LoadingDetails {
   bool is_returning = false;
   // The gateway that sends this lacks only what it cannot get now. That suffices for such a node.
   bool has_given_up = false;
+  // In an answer, this is the asker's highest among the known dots of shared placements, or 0.
+  std::uint32_t incarnation = 0;
 
   friend bool operator==(const LoadingDetails&, const LoadingDetails&) = default;
   bool empty() const { return *this == LoadingDetails{}; }
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(is_returning, has_given_up);
+    archive(is_returning, has_given_up, incarnation);
+    if constexpr (Archive::is_loading::value) {
+      codec::Require(incarnation <= kIncarnationTold, "no such life");
+    }
   }
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "local/messages/disk_messages.h"
 
 namespace meridian::local {
 namespace {
@@ -12,7 +13,7 @@ using std::chrono::seconds;
 constexpr ByteView kIncarnationKey = "incarnation";
 constexpr std::uint8_t kIncarnationVersion = 1;
 constexpr std::uint32_t kLongAgo = 60;
-// A clock that is behind by more seconds than these is not waited for.
+// A clock that is behind what peers remember by more seconds than these is not waited for.
 constexpr std::uint32_t kWaitMost = 2;
 // Numbers that one start may skip. At a start every minute they last for more than three years.
 constexpr std::uint64_t kStepsMost = 2048;
@@ -22,6 +23,15 @@ constexpr std::uint64_t kStepsMost = 2048;
 std::uint32_t IncarnationAt(WallTime wall) {
   const auto since = std::chrono::floor<seconds>(wall.time_since_epoch());
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(since.count(), 0, UINT32_MAX / 2));
+}
+
+std::uint32_t HighestIncarnationIn(const crdt::SeenVector& dots, ProcessId node) {
+  std::uint32_t highest = 0;
+  for (const crdt::SeenVector::Entry& entry : dots.entries()) {
+    if (entry.actor.region() == node.region && entry.actor.node() == NodeId{node.number})
+      highest = std::max(highest, entry.actor.incarnation());
+  }
+  return std::min(highest, kIncarnationTold);
 }
 
 void Incarnations::Load() {
@@ -34,7 +44,7 @@ void Incarnations::StartClock(Moment now) {
   second_began_ = now.monotonic - std::chrono::milliseconds(EpochMilliseconds(now.wall) % 1000);
   const bool is_long_ago = latest_ != 0 && std::uint64_t{latest_} + kLongAgo < second_;
   lowest_ = is_long_ago ? second_ - 1 : second_ + 1;
-  if (latest_ <= second_ + kWaitMost) awaited_ = lowest_;
+  if (latest_ <= second_) awaited_ = lowest_;
   if (!awaited_) second_began_.reset();
 }
 
@@ -57,6 +67,14 @@ std::optional<BatchId> Incarnations::Claim(std::uint32_t number) {
   }
   if (number > latest_) Store(number);
   return latest_in_;
+}
+
+void Incarnations::Pass(std::uint32_t used) {
+  if (used > reached_) {
+    second_began_.reset();
+    reached_ = UINT32_MAX;
+  }
+  if (used > latest_) Store(used);
 }
 
 void Incarnations::Tick(Moment now) {

@@ -13,6 +13,9 @@
 // and the one before. That is wrong only if it is a copy, and another start was just now. And a
 // clock that is behind what the disk or the peers remember proves nothing, so a random step is
 // added instead. A node with an empty disk also goes by its peers' clocks (transfer/peer_clocks.h).
+//
+// A clock can repeat itself unnoticed. So a node also asks who remembers it, in its own region
+// (transfer/disk_check.h) and in the others (node/region_loading.h).
 
 #pragma once
 
@@ -20,12 +23,16 @@
 #include <optional>
 
 #include "base/turn.h"
+#include "crdt/seen_vector.h"
 #include "local/part.h"
 
 namespace meridian::local {
 
 // The seconds since 1970, within the range that leaves room for incarnations above them.
 std::uint32_t IncarnationAt(WallTime wall);
+
+// Returns 0 if the node has minted none of these dots.
+std::uint32_t HighestIncarnationIn(const crdt::SeenVector& dots, ProcessId node);
 
 class Incarnations final : public Part {
  public:
@@ -45,6 +52,8 @@ class Incarnations final : public Part {
   // The batch after which `number` may be used, or nothing while the clock has not reached it. A
   // batch is written when it has, so callers can try again whenever one becomes durable.
   std::optional<BatchId> Claim(std::uint32_t number);
+  // An earlier disk has used this one. If the clock has not reached it, the clock proves nothing.
+  void Pass(std::uint32_t used);
   // The highest one that was stored on this disk; 0 on an empty one.
   std::uint32_t latest() const { return latest_; }
 

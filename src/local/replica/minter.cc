@@ -37,6 +37,11 @@ Minter::Term& Minter::OrderedOf(crdt::PartitionKey key) {
   return *terms.ordered;
 }
 
+bool Minter::IsShared(PlacementId placement) const {
+  const topology::Placement* const found = ring_.topology().FindPlacement(placement);
+  return found != nullptr && found->IsShared();
+}
+
 bool Minter::IsUsable(Term& term) {
   if (!HasBegun() || term.kind == TermKind::kEnded) return false;
   if (!term.drawn_in) {
@@ -59,6 +64,13 @@ void Minter::RewindOrdered(crdt::PartitionKey key, const crdt::Dot& first) {
 void Minter::Renew(crdt::PartitionKey key) {
   terms_[key].plain.reset();
   EndOrdered(key);
+}
+
+void Minter::RenewAbove(crdt::PartitionKey key, std::uint32_t used) {
+  if (used < actor().incarnation()) return;
+  Renew(key);
+  terms_[key].begun = std::max(terms_[key].begun, used + 1 - actor().incarnation());
+  incarnations_.Pass(used);
 }
 
 void Minter::Ensure(crdt::PartitionKey key, TermKind kind) {

@@ -42,6 +42,10 @@ class Minter {
   // Draws the incarnation of this start, for all partitions. See Incarnations::Begin.
   void Begin(Moment now, std::uint32_t known, std::uint64_t chance);
 
+  // While this is set, nothing is minted for placements that other regions share. Those regions may
+  // yet tell that the incarnation was used before.
+  void HoldShared(bool is_held) { is_holding_ = is_held; }
+
   // The actor of this start. It also names the process in messages that must not be taken for those
   // of an earlier start.
   Actor actor() const { return start_.actor; }
@@ -51,7 +55,7 @@ class Minter {
   bool HasBegun() const { return start_.drawn_in.has_value(); }
 
   // If this is false, it is worth asking again when the next batch is durable.
-  bool MayMint(crdt::PartitionKey key) { return IsUsable(TermOf(key)); }
+  bool MayMint(crdt::PartitionKey key) { return !IsHeld(key) && IsUsable(TermOf(key)); }
   // Who mints the partition's next dot; it holds all that it has minted.
   Actor ActorOf(crdt::PartitionKey key) { return TermOf(key).actor; }
   // Requires MayMint(key).
@@ -59,6 +63,8 @@ class Minter {
 
   // From now on other actors mint the partition's dots.
   void Renew(crdt::PartitionKey key);
+  // The same, with incarnations above one that an earlier disk has used for the partition.
+  void RenewAbove(crdt::PartitionKey key, std::uint32_t used);
   // Starts a new term unless the current one is of this kind: primaries and stand-ins keep rows in
   // different places.
   void Ensure(crdt::PartitionKey key, TermKind kind);
@@ -70,7 +76,7 @@ class Minter {
   // actor of their own, so that a dot which is never written is the last of its actor and leaves no
   // gap. The caller mints the next one when it knows what became of the one before, or ends this
   // actor.
-  bool MayMintOrdered(crdt::PartitionKey key) { return IsUsable(OrderedOf(key)); }
+  bool MayMintOrdered(crdt::PartitionKey key) { return !IsHeld(key) && IsUsable(OrderedOf(key)); }
   Actor OrderedActorOf(crdt::PartitionKey key) { return OrderedOf(key).actor; }
   crdt::Dot MintOrdered(crdt::PartitionKey key) { return MintIn(OrderedOf(key)); }
   void EndOrdered(crdt::PartitionKey key) { terms_[key].ordered.reset(); }
@@ -109,6 +115,8 @@ class Minter {
   Term NextTerm(Terms& terms, TermKind kind) const;
   Term& TermOf(crdt::PartitionKey key);
   Term& OrderedOf(crdt::PartitionKey key);
+  bool IsHeld(crdt::PartitionKey key) const { return is_holding_ && IsShared(key.placement); }
+  bool IsShared(PlacementId placement) const;
   bool IsUsable(Term& term);
   crdt::Dot MintIn(Term& term);
 
@@ -117,6 +125,7 @@ class Minter {
   Incarnations incarnations_{turn_};
   std::uint64_t messages_ = 0;
   std::uint32_t begun_s_ = 0;
+  bool is_holding_ = false;
   std::map<crdt::PartitionKey, std::uint64_t> closed_below_;  // incarnations
   std::set<crdt::PartitionKey> unclosed_;
   Term start_;

@@ -146,6 +146,26 @@ void DiskCheck::LookAtOwnDots() {
   contradicted_ = contradicted_ || seen > latest;
 }
 
+// An empty disk is known to lack its rows, so only a collision makes that node begin again.
+void DiskCheck::OnUsed(std::uint32_t incarnation, bool may_be_own) {
+  if (may_be_own && incarnation >= first_ && incarnation <= replica_.minter().latest()) return;
+  const bool shows_old_disk = has_mark() && !fills_ && incarnation > stored_incarnation_;
+  if (!shows_old_disk && incarnation < replica_.actor().incarnation()) return;
+  known_incarnation_ = std::max(known_incarnation_, incarnation);
+  contradicted_ = true;
+}
+
+std::uint32_t DiskCheck::SharedIncarnationOf(NodeId node) const {
+  std::uint32_t highest = 0;
+  for (const crdt::PartitionKey key : replica_.log().partitions()) {
+    const topology::Placement* const placement = ring_.topology().FindPlacement(key.placement);
+    if (placement == nullptr || !placement->IsShared()) continue;
+    highest =
+        std::max(highest, HighestIncarnationIn(replica_.log().Seen(key), ring_.Process(node)));
+  }
+  return highest;
+}
+
 void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged) {
   const auto peer = peers_.find(from);
   if (peer == peers_.end()) return;

@@ -66,6 +66,12 @@ class DiskCheck final : public Part {
   // Call this when rows have come back that no peer remembered. They may be of a later incarnation.
   void LookAtOwnDots();
 
+  // Somebody knows this incarnation of the node. `may_be_own` says that it may have learned of it
+  // from this start. Requires that the node has begun.
+  void OnUsed(std::uint32_t incarnation, bool may_be_own);
+  // Returns that node's highest among the dots that are seen here in shared placements, or 0.
+  std::uint32_t SharedIncarnationOf(NodeId node) const;
+
   // `unlogged` are the actors of what this node holds outside its logs: promises, votes and hints.
   void OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged = {});
   void OnKnown(Moment now, NodeId from, const DiskKnown& known);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/loading.h"
+#include "local/replica/incarnations.h"
 
 namespace meridian::wan {
 namespace {
@@ -28,7 +29,8 @@ bool LoadingCheck::IsLoading(Moment now) const {
   });
 }
 
-void LoadingCheck::OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question) {
+void LoadingCheck::OnQuestion(Moment now, ProcessId from, Protocol speaks,
+                              const local::LoadingQuestion& question) {
   if (!question.is_loading) {
     askers_.erase(from);
     return;
@@ -47,6 +49,8 @@ void LoadingCheck::OnQuestion(Moment now, ProcessId from, const local::LoadingQu
   answer.nonce = question.nonce;
   answer.clock_ms = EpochMilliseconds(now.wall);
   answer.details.has_given_up = asker.is_returning && has_given_up_;
+  if (Supports(NewestFormatOf(speaks), Capability::kLoadingOnReturn))
+    answer.details.incarnation = asker.incarnation;
   turn_.Send(from, local::Pack(answer));
 }
 
@@ -172,6 +176,8 @@ void LoadingCheck::Take(Moment now, Goal& goal,
                         const std::vector<crdt::PartitionSeen>& partitions) {
   Dots told;
   for (const crdt::PartitionSeen& one : partitions) {
+    for (auto& [node, asker] : askers_)
+      asker.incarnation = std::max(asker.incarnation, local::HighestIncarnationIn(one.seen, node));
     told[one.key] = goal.dots ? one.seen.Common((*goal.dots)[one.key]) : one.seen;
   }
   goal = {++last_id_, now.monotonic + kRenewGoalAfter, std::move(told)};

@@ -10,6 +10,8 @@
 //
 // A node with an intact disk is also told when nothing more can be had: the regions that hold the
 // rest are silent or paused, or the partitions that lack it have no quorum here.
+//
+// Each node is told its highest incarnation in what the others hold, so that it begins above that.
 
 #pragma once
 
@@ -37,7 +39,8 @@ class LoadingCheck {
     gateways_[gateway] = {now.monotonic, speaks >= kLoadingProtocol};
   }
   // The questions drive the check, so it ends when no node asks any more.
-  void OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question);
+  void OnQuestion(Moment now, ProcessId from, Protocol speaks,
+                  const local::LoadingQuestion& question);
   void OnAnswer(Moment now, RegionId from, const AcknowledgedAnswer& answer);
   // A gateway of release 0.3 tells only what its region was last reported to hold.
   void OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer);
@@ -54,6 +57,7 @@ class LoadingCheck {
     Instant asked_at;
     bool is_cleared = false;
     bool is_returning = false;
+    std::uint32_t incarnation = 0;  // No other region has told of a higher one of this node.
   };
   struct Gateway {
     Instant heard_at;

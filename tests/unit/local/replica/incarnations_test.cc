@@ -75,6 +75,7 @@ TEST(IncarnationsTest, AClockThatIsBehindIsNotWaitedFor) {
   };
   EXPECT_EQ(first(DiskStartedAt(seconds(500)), 0, 0), kNoon + 502);
   EXPECT_EQ(first(DiskStartedAt(seconds(500)), 0, 17), kNoon + 519);
+  EXPECT_EQ(first(DiskStartedAt({}), 0, 17), kNoon + 19) << "the clock has repeated itself";
   EXPECT_EQ(first({}, kNoon + 900, 17), kNoon + 918);
 }
 

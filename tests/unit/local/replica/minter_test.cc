@@ -44,6 +44,16 @@ TEST_F(MinterTest, WhatWasMintedAndLostIsNotMintedAgain) {
   EXPECT_NE(again.replica.minter().Mint(again.PartitionOf(kMilk)).actor, lost.actor);
 }
 
+TEST_F(MinterTest, APartitionGoesOnAboveAnIncarnationThatABackupHas) {
+  const crdt::PartitionKey restored{{1}, {0}}, other{{1}, {1}};
+  Minter& minter = node_.replica.minter();
+  minter.RenewAbove(restored, 900);
+  EXPECT_EQ(minter.ActorOf(restored), Actor::Of({1}, {1}, 901));
+  EXPECT_EQ(minter.OrderedActorOf(restored), Actor::Of({1}, {1}, 902));
+  EXPECT_EQ(minter.ActorOf(other), minter.actor());
+  EXPECT_EQ(minter.latest(), 900U);
+}
+
 TEST_F(MinterTest, SequencesCountPerPartition) {
   const crdt::PartitionKey one{{1}, {0}}, two{{1}, {1}}, home{{2}, {0}};
   const Actor self = node_.replica.actor();
