@@ -129,6 +129,7 @@ UNTESTED_FILES = {
     "wan/gateway_status.cc": "tests/unit/wan/gateway_test.cc",
     "wan/lifecycle/acknowledged_teller.cc": "tests/scenario/loading_test.cc",
     "wan/lifecycle/loading_check.cc": "tests/scenario/loading_test.cc",
+    "node/lost_homes.cc": "tests/scenario/lost_homes_test.cc",
     "node/region_loading.cc": "tests/scenario/loading_test.cc",
     "wan/shipping/relay.cc": "tests/scenario/relay_test.cc",
     "node/listings/change_feed.cc": "tests/scenario/change_feed_test.cc",

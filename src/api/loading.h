@@ -22,6 +22,9 @@ bool IsLoading(const ClientAnswer& answer);
 ClientAnswer ReturnRefusal(std::string_view why);
 bool SparesHomes(std::string_view refusal);
 
+// A node's report on a home has these words after the names of the databases that are closed.
+inline constexpr std::string_view kClosedUntil = " closed until `meridian restore ";
+
 // Returns the regions that may hold what the ring's region has forgotten, and can be asked for it.
 std::vector<RegionId> RegionsAwaitedBy(const topology::Ring& ring);
 

@@ -58,7 +58,8 @@ void RegionLoading::Hold(const std::string& why) {
   is_returning_ = false;
 }
 
-void RegionLoading::Start(Moment now, bool has_mark) {
+void RegionLoading::Start(Moment now, bool has_mark, bool is_empty) {
+  lost_homes_.Start(is_empty && !options_.is_first_disk);
   started_at_ = now.monotonic;
   doubt_ = stored_ = static_cast<Doubt>(StoredNumber(turn_, kDoubtKey));
   const std::uint64_t birth = StoredNumber(turn_, kBirthKey);
@@ -113,7 +114,9 @@ bool RegionLoading::IsBehind() const {
 
 local::LoadingDetails RegionLoading::Details() const {
   if (!Supports(formats_.known(), Capability::kLoadingOnReturn)) return {};
-  return {.is_returning = is_returning_};
+  local::LoadingDetails details{.is_returning = is_returning_};
+  lost_homes_.AddTo(details);
+  return details;
 }
 
 void RegionLoading::Store() {
@@ -167,6 +170,7 @@ void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQ
   } else {
     loading_peers_.erase({from.number});
   }
+  lost_homes_.Take({from.number}, question.details);
   const bool vouches = has_begun_ && doubt_ == Doubt::kNone;
   local::LoadingAnswer answer{question.nonce, vouches, EpochMilliseconds(now.wall)};
   answer.details = Details();
@@ -179,6 +183,7 @@ bool RegionLoading::OnAnswer(Moment now, ProcessId from, const local::LoadingAns
   const auto peer = peers_.find(from);
   if (answer.nonce != nonce_ || peer == peers_.end()) return false;
   peer->second.has_answered = true;
+  if (from.role == Role::kNode) lost_homes_.Take({from.number}, answer.details);
   if (from.role == Role::kGateway) {
     of_gateway_ = answer;
     return_.OnAnswer(now.monotonic, from, answer.details.has_given_up);
@@ -194,11 +199,18 @@ bool RegionLoading::OnAnswer(Moment now, ProcessId from, const local::LoadingAns
   return true;
 }
 
-bool RegionLoading::AwaitsAnswers(Moment now) const {
-  return now.monotonic < awaits_until_ && std::ranges::any_of(peers_, [](const auto& peer) {
-           return peer.first.role == Role::kNode && peer.second.can_be_asked &&
-                  !peer.second.has_answered;
-         });
+bool RegionLoading::AwaitsAnswers(Moment now, bool has_order) const {
+  if (now.monotonic >= awaits_until_) return false;
+  const auto is_here = [this](const topology::Placement& placement) {
+    return placement.IsHome() && placement.replicas.contains(ring_.self().region);
+  };
+  if (!has_order && needs_nobody_ && lost_homes_.is_blank() && !ring_.region().gateways.empty() &&
+      std::ranges::any_of(ring_.topology().placements, is_here)) {
+    return true;
+  }
+  return std::ranges::any_of(peers_, [](const auto& peer) {
+    return peer.first.role == Role::kNode && peer.second.can_be_asked && !peer.second.has_answered;
+  });
 }
 
 void RegionLoading::OnReturn(Moment now, ProcessId gateway, const local::RegionReturn& told) {
@@ -310,12 +322,16 @@ void RegionLoading::Explain() {
 
 // A peer may lose its disk too before this node has pulled from it. So the word of peers ends the
 // doubt only once the node is filled, and until then they are asked again.
-bool RegionLoading::Settle(Moment now, bool is_filled, bool may_write) {
+bool RegionLoading::Settle(Moment now, bool is_filled, bool may_write,
+                           const LostHomes::IsEmpty& is_empty) {
+  if (has_begun_) lost_homes_.Settle(now.monotonic, formats_.known(), is_empty);
+  if (lost_homes_.TakeNews()) AskAll(Role::kNode);
   if (doubt_ == Doubt::kRows || return_.is_open()) JudgeVouchers();
   const bool is_complete = has_begun_ && is_filled;
   if (is_complete && HasFormat() && (is_vouched_for_ || needs_nobody_) && !is_joining_) Prove();
   const bool ends = doubt_ == Doubt::kFormat && is_complete && HasFormat();
   if (ends) doubt_ = Doubt::kNone;
+  if (doubt_ == Doubt::kNone) lost_homes_.EndLoading();
   const bool was_loading = IsLoading();
   SettleReturn(now);
   Explain();
@@ -326,6 +342,7 @@ bool RegionLoading::Settle(Moment now, bool is_filled, bool may_write) {
   }
   if (!IsAsking() && has_begun_) peers_.clear();
   if (may_write) Store();
+  if (may_write) lost_homes_.Store();
   if (IsLoading() && now.monotonic < forcing_until_) return ends;
   for (const RequestTag tag : std::exchange(forcing_, {})) {
     turn_.Reply(tag, api::EncodeAnswer({.values = {"{}"}}),

@@ -39,6 +39,7 @@
 #include "local/messages/view_messages.h"
 #include "local/part.h"
 #include "local/upgrade/format_gossip.h"
+#include "node/lost_homes.h"
 #include "node/requests/loading_options.h"
 #include "node/return_wait.h"
 #include "topology/ring.h"
@@ -61,7 +62,7 @@ class RegionLoading final : public local::Part {
   // The node is held for this reason (local/upgrade/upgrade.h), which outranks any other.
   void Hold(const std::string& why);
   // Call this once, when the view and the disk's format are known.
-  void Start(Moment now, bool has_mark);
+  void Start(Moment now, bool has_mark, bool is_empty);
   // The peers have judged the disk. A late answer may lead to a second call.
   void Begin(Moment now, bool is_outdated);
 
@@ -74,19 +75,22 @@ class RegionLoading final : public local::Part {
                   std::uint32_t incarnation);
   // Returns false if the answer is for another start.
   bool OnAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
-  // Whether a node that was asked has yet to answer, in the first moments of this start.
-  bool AwaitsAnswers(Moment now) const;
+  // Whether a node that was asked has yet to answer, in the first moments of this start. A gateway
+  // may be the only one to remember a home, so then its first order is awaited too.
+  bool AwaitsAnswers(Moment now, bool has_order) const;
   void OnReturn(Moment now, ProcessId gateway, const local::RegionReturn& told);
   // An operator lets the region go on alone. The reply waits for that, but at most a second.
   void Force(Moment now, RequestTag tag);
 
   // While this is true, call Settle at the end of each turn.
   bool HasWork() const {
-    return IsAsking() || withholds_ || stored_ != doubt_ || !forcing_.empty();
+    return IsAsking() || withholds_ || stored_ != doubt_ || !forcing_.empty() ||
+           lost_homes_.HasWork();
   }
   // `is_filled` says that the node has pulled all of its partitions from its peers. Returns true
   // when the doubt has just ended.
-  bool Settle(Moment now, bool is_filled, bool may_write);
+  bool Settle(Moment now, bool is_filled, bool may_write, const LostHomes::IsEmpty& is_empty);
+  LostHomes& lost_homes() { return lost_homes_; }
 
   // Whether its disk may lack what it has acknowledged, and whether it did at any time of this
   // start.
@@ -165,6 +169,7 @@ class RegionLoading final : public local::Part {
   bool is_vouched_for_ = false;
   bool are_vouchers_judged_ = false;
   ReturnWait return_;
+  LostHomes lost_homes_{ring_, turn_, log_};
   bool withholds_ = false;
   bool is_returning_ = false;  // It is loading for no other reason than that.
   std::map<ProcessId, Peer> peers_;

@@ -95,19 +95,21 @@ void RingNode::Open(Moment now) {
   ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
-  loading_.Start(now, disk_check_.has_mark());
+  has_disk_shared_ = disk_check_.SharedIncarnationOf({ring_.self().number}) != 0;
+  loading_.Start(now, disk_check_.has_mark(), disk_check_.is_empty());
   replica_.minter().incarnations().StartClock(now);
   BeginWhenJudged(now);
 }
 
 void RingNode::BeginWhenJudged(Moment now) {
   if (!replica_.minter().incarnations().MayBegin(now.monotonic)) return;
-  if (!begun_ && loading_.AwaitsAnswers(now)) return;
+  if (!begun_ && loading_.AwaitsAnswers(now, !ordering_gateways_.empty())) return;
   if (begun_ ? disk_check_.contradicted() : disk_check_.judged()) Begin(now);
 }
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
   if (!loading_.OnAnswer(now, from, answer)) return;
+  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierWrite();
   if (begun_) {
     disk_check_.OnUsed(answer.details.incarnation, may_have_shared_);
   } else if (loading_.IsInDoubt()) {
@@ -122,6 +124,7 @@ void RingNode::OnFirstOrder(Moment now, const local::FeedOrder& order) {
   const auto used = static_cast<std::uint32_t>(
       std::min<std::uint64_t>(order.incarnation, local::kIncarnationTold));
   known_to_gateways_ = std::max(known_to_gateways_, used);
+  if (order.since != 0 && disk_check_.is_empty()) loading_.lost_homes().OnRemembered(now.monotonic);
   if (begun_) disk_check_.OnUsed(used, false);
   BeginWhenJudged(now);
 }
@@ -129,12 +132,18 @@ void RingNode::OnFirstOrder(Moment now, const local::FeedOrder& order) {
 void RingNode::SettleLoading() {
   if (!loading_.HasWork()) return;
   const bool has_room = options_.Room(ring_) != DiskRoom::kNone;
-  if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room)) disk_check_.LookAtOwnDots();
+  const auto is_empty = [this](crdt::PartitionKey key) {
+    return !replica_.Lacks(key) && replica_.log().Seen(key).empty();
+  };
+  if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room, is_empty))
+    disk_check_.LookAtOwnDots();
+  if (begun_) clients_.homes().CloseLost(now_, loading_.lost_homes().databases());
   if (begun_ && !may_have_shared_ && !loading_.withholds()) {
     disk_check_.OnUsed(disk_check_.SharedIncarnationOf({ring_.self().number}), false);
     BeginWhenJudged(now_);
   }
-  may_have_shared_ = may_have_shared_ || !loading_.withholds();
+  may_have_shared_ = may_have_shared_ || (begun_ && !loading_.withholds());
+  has_disk_shared_ = has_disk_shared_ || may_have_shared_;
   replica_.minter().HoldShared(loading_.withholds());
 }
 
@@ -166,6 +175,7 @@ void RingNode::Begin(Moment now) {
   coordinator_.Start();
   coordinator_.ReadAgain(now);
   clients_.Start(replica_.actor());
+  clients_.homes().CloseLost(now, loading_.lost_homes().databases());
   clients_.homes().logs().Begin(disk_check_.must_fill() ||
                                 (!disk_check_.is_empty() && loading_.has_doubted()));
   broadcasts_.Start(replica_.actor());

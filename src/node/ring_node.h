@@ -252,6 +252,7 @@ class RingNode final : public Machine {
   bool is_open_ = false;  // The disk is not touched before.
   bool begun_ = false;
   bool may_have_shared_ = false;  // The present actor has been free to mint for shared placements.
+  bool has_disk_shared_ = false;  // The same may hold for any actor of this disk.
   std::set<ProcessId> ordering_gateways_;
   std::uint32_t known_to_gateways_ = 0;  // An earlier start has reported under this incarnation.
   bool is_left_out_ = ring_.IsLeftOut({ring_.self().number});  // as of the last view

@@ -170,6 +170,9 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
         disk_check_.OnAsk(node, m, unlogged);
       },
       [=, this](const local::DiskKnown& m) {
+        // The first mark says only that the node has started.
+        if (m.mark > 1 && disk_check_.is_empty() && disk_check_.Awaits(node))
+          loading_.lost_homes().OnRemembered(now.monotonic);
         disk_check_.OnKnown(now, node, m);
         BeginWhenJudged(now);
       },

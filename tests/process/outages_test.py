@@ -1,6 +1,5 @@
 """Follows the runbooks for a hung disk and for new addresses, and gives up a closed home."""
 
-import select
 import shutil
 import unittest
 
@@ -98,18 +97,16 @@ class ClosedHomeTest(SandboxTest):
         wait_until(lambda: closed in self.shell("meridian status", None), "status to tell")
         rivals = [self.connect(7131), self.connect(7231)]
         for rival in rivals:
-            rival.send(("SETNX", "lock", "bob"))
+            self.assertIn("ERR namespace 'db0' is closed", str(rival("SETNX", "lock", "bob")))
         self.says("meridian status", 1, f"problem: {closed}")
         self.assertNotIn("queues serves", self.shell("meridian status", None))
-        self.says("meridian region check us-east --wait 60", 0, closed)
+        self.says("meridian region check us-east --wait 60", 1, closed)
         self.says("meridian home status", 1, "`meridian home give-up queues`")
         self.assertIn("grants its locks", self.box.try_run("home", "give-up", "queues").stdout)
         self.assertEqual(self.connect(7231).many([("SELECT", 1), ("INCR", "was-empty")])[1], 1)
-        answered, _, _ = select.select([rival.link for rival in rivals], [], [], 0)
-        self.assertEqual(answered, [], "the clients of a closed database wait")
 
         self.says("meridian home give-up queues --yes", 0, "serves all its databases")
-        self.assertCountEqual([rival.read() for rival in rivals], [0, 1])
+        self.assertEqual([rival("SETNX", "lock", "bob") for rival in rivals], [1, 0])
         self.assertEqual(self.connect(7131).many([("SELECT", 1), ("INCR", "was-empty")])[1], 2)
         wait_until(lambda: self.box.try_run("status").returncode == 0, "the problem to end")
         self.says("meridian home status", 0, "and serves")

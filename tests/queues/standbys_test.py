@@ -149,8 +149,8 @@ class StandbysTest(HomeCase):
         self.shell("rm -r home/data/us-east-1 home/data/ap-south-1 && meridian dev up")
         advice = "meridian home promote queues eu-west --force"
         eventually(lambda: advice in self.shell("meridian home status", 1))
-        self.assertIn("but not every home serves",
-                      self.shell("meridian region check us-east --wait 90"))
+        self.assertIn("Home queues refuses its clients",
+                      self.shell("meridian region check us-east --wait 90", 1))
         self.shell(advice)
         self.await_voters()
 

@@ -166,16 +166,15 @@ TEST(HomeBackupsTest, ClientsWaitForARestoreWhichOutlastsAFailoverAndLateSteps) 
   h.asked = h.In(2);
   const auto whole = h.BackUp();
   EXPECT_EQ(h.Say(h.In(1), {"SET", "0", "wrong"}), "OK");
-  std::optional<HomeClients::Sent> read;
+  bool has_failed_over = false;
   h.before_step = [&](const api::HomeBackupStep& step) {
-    if (step.kind == api::HomeBackupStep::Kind::kWrite && !read) {
-      read = h.Begin(h.In(3), {{"GET", "0"}});
-      h.Kill(1);
-    }
-    EXPECT_TRUE(!read || read->replies->empty());
+    if (step.kind != api::HomeBackupStep::Kind::kWrite) return;
+    const HomeClients::Sent read = h.Begin(h.In(3), {{"GET", "0"}});
+    if (!std::exchange(has_failed_over, true)) h.Kill(1);
+    EXPECT_THAT(h.Await(read), testing::HasSubstr("'jobs' is closed"));
   };
   ASSERT_EQ(h.Restore(whole.value(), true), "done");
-  EXPECT_EQ(h.Await(read.value()), "10");
+  EXPECT_EQ(h.Say(h.In(3), {"GET", "0"}), "10");
 
   EXPECT_EQ(h.Say(h.In(2), {"MSET", "0", "5", "1", "15"}), "OK");
   for (const api::HomeBackupStep& late : h.sent) EXPECT_TRUE(h.Send(late));
@@ -237,27 +236,29 @@ TEST(AwaitedHomeTest, ItStaysClosedUntilItIsRestoredWhicheverRegionWasTold) {
   h.Kill(3);
   for (std::uint16_t region = 1; region <= 3; ++region) h.Revive(region, region != 3);
   h.AwaitWhole();
-  const HomeClients::Sent second = h.Begin(h.In(2), {{"SETNX", "lock", "second"}});
-  h.s.RunFor(std::chrono::seconds(5));
+  EXPECT_THAT(h.Say(h.In(2), {"SETNX", "lock", "second"}), testing::HasSubstr("'jobs' is closed"));
   EXPECT_THAT(h.s.Status(h.Replica(1)), testing::HasSubstr("keeps jobs closed"));
   EXPECT_EQ(h.Restore(saved, false), "done");
-  EXPECT_EQ(h.Await(second), "0");
+  EXPECT_EQ(h.Say(h.In(2), {"SETNX", "lock", "second"}), "0");
   EXPECT_THAT(h.s.Status(h.Replica(1)), testing::HasSubstr(R"("problems":{})"));
 }
 
-TEST(AwaitedHomeTest, ItsClientsLearnWhyTheyHaveWaited) {
+TEST(AwaitedHomeTest, ItsClientsAreRefusedAtTheFirstTryAndForCertain) {
   BackupSchedule h(topology::Survives::kUnset);
   for (std::size_t place = 0; place < 3; ++place) {
     h.asked = h.Replica(1, place);
     ASSERT_TRUE(
         h.Send({api::HomeBackupStep::Kind::kAwait, {h.s.topology().FindNamespace("jobs")->id}}));
   }
-  const HomeClients::Sent near = h.Begin(h.Replica(1, 2), {{"INCR", "n"}});
-  const HomeClients::Sent far = h.Begin(h.In(2), {{"GET", "n"}});
-  h.s.RunFor(std::chrono::seconds(29));
-  EXPECT_THAT(h.s.Status(h.In(2)), testing::HasSubstr("being restored from a backup"));
-  EXPECT_THAT(h.Await(near), testing::HasSubstr("being restored from a backup"));
-  EXPECT_THAT(h.Await(far), testing::HasSubstr("being restored from a backup"));
+  h.s.RunFor(std::chrono::seconds(2));
+  h.Keep<local::HomeRequest>();
+  for (const ProcessId node : {h.Replica(1, 2), h.In(2)}) {
+    EXPECT_THAT(h.Say(node, {"INCR", "n"}),
+                testing::AllOf(testing::HasSubstr("ERR namespace 'jobs' is closed"),
+                               testing::Not(testing::HasSubstr("perhaps"))));
+  }
+  EXPECT_EQ(std::ranges::count(h.kept, h.In(2), &Message::from), 1);
+  EXPECT_THAT(h.Say(h.In(2), {"GET", "n"}), testing::HasSubstr("being restored from a backup"));
 }
 
 TEST(AwaitedHomeTest, StatusTellsAtOnceThatItIsClosedAndUntilItsRestoreHasEnded) {
@@ -280,11 +281,9 @@ TEST(AwaitedHomeTest, OneWithoutALogOpensWhenItIsGivenUp) {
   h.asked = h.Replica(1);
   ASSERT_TRUE(
       h.Send({api::HomeBackupStep::Kind::kAwait, {h.s.topology().FindNamespace("jobs")->id}}));
-  const HomeClients::Sent first = h.Begin(h.In(1), {{"INCR", "n"}});
-  h.s.RunFor(std::chrono::seconds(3));
-  EXPECT_TRUE(first.connection->IsWaiting());
+  EXPECT_THAT(h.Say(h.In(1), {"INCR", "n"}), testing::HasSubstr("'jobs' is closed"));
   EXPECT_EQ(h.Restore({}, false), "done");
-  EXPECT_EQ(h.Await(first), "1");
+  EXPECT_EQ(h.Say(h.In(1), {"INCR", "n"}), "1");
 }
 
 }  // namespace

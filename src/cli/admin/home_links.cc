@@ -220,11 +220,12 @@ HomeSurveys SurveyHomesFor(const topology::Topology& topology, RegionId region) 
   for (const topology::Placement& placement : topology.placements) {
     if (HasStandbys(placement) && topology.MayEnter(placement.id, region)) {
       surveys[placement.id] = links.Survey(placement);
-    } else if (placement.IsHome() && placement.home == region) {
+    } else if (placement.IsHome() && topology.MayEnter(placement.id, region)) {
       surveys[placement.id] = {
           .topology = &topology,
           .placement = &placement,
-          .hindrance = HindranceIn(AskNodesOf(*topology.FindRegion(region)), placement.name)};
+          .hindrance =
+              HindranceIn(AskNodesOf(*topology.FindRegion(placement.home)), placement.name)};
     }
   }
   return surveys;

@@ -66,8 +66,8 @@ Result<api::HomeReport> HomeReportIn(const api::ClientAnswer& answer);
 std::vector<Answer> AskNodesOf(const topology::Region& region);
 std::string HindranceIn(const std::vector<Answer>& answers, const std::string& home);
 
-// Surveys each home with standbys that clients of that region can use. Of the region's other homes
-// it has only the hindrance.
+// Surveys each home with standbys that clients of that region can use. Of their other homes it
+// has only the hindrance.
 HomeSurveys SurveyHomesFor(const topology::Topology& topology, RegionId region);
 
 }  // namespace meridian::cli

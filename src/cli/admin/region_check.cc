@@ -2,6 +2,7 @@
 
 #include <chrono>
 
+#include "api/loading.h"
 #include "cli/admin/utc_text.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
@@ -100,7 +101,12 @@ void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionRep
   }
 }
 
-// Homes do not change the verdict, which is about what the region holds.
+// A home that does not serve yet may turn out to be closed, so that counts too.
+bool RefusesClients(const HomeSurvey& survey) {
+  return survey.hindrance.find(api::kClosedUntil) != std::string::npos ||
+         (HasStandbys(*survey.placement) && !survey.Serves() && !survey.is_forbidden);
+}
+
 void TellOfHomes(const topology::Topology& topology, RegionId region, const HomeSurveys& surveys,
                  RegionReport& report) {
   report.json["homes"] = json::object();
@@ -146,7 +152,13 @@ std::string ReasonsText(const api::Verdict& verdict) {
 }
 
 RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes) {
-  const api::Verdict verdict = inquiry.Judge();
+  api::Verdict verdict = inquiry.Judge();
+  const bool holds_all = verdict.safety == api::Safety::kSafe;
+  for (const auto& [id, survey] : homes) {
+    if (!holds_all || !RefusesClients(survey)) continue;
+    verdict.safety = api::Safety::kUnsafe;
+    verdict.reasons.push_back("Home " + survey.placement->name + " refuses its clients.");
+  }
   const std::string& name = inquiry.topology().FindRegion(inquiry.region())->name;
   const std::string state = StateIn(inquiry);
   const bool is_safe = verdict.safety == api::Safety::kSafe;
@@ -164,7 +176,7 @@ RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes) {
                  {"clocks", inquiry.survey().Clocks().Findings(inquiry.topology())},
                  {"sole_copies", sole}};
   if (own != nullptr) report.text = name + " runs: " + state + ".\n";
-  if (is_safe && !api::PeersOf(inquiry.topology(), inquiry.region()).empty()) {
+  if (holds_all && !api::PeersOf(inquiry.topology(), inquiry.region()).empty()) {
     report.text += std::string("It holds all that the others had acknowledged") + ScopeOf(inquiry) +
                    " when this check began, and their rows agree.\n";
   }

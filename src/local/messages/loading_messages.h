@@ -23,12 +23,16 @@ struct LoadingDetails {
   bool has_given_up = false;
   // In an answer, this is the asker's highest among the known dots of shared placements, or 0.
   std::uint32_t incarnation = 0;
+  // Nodes tell each other these three (node/lost_homes.h).
+  bool has_disk = false;            // The sender is not loading after a start on an empty one.
+  bool has_predecessor = false;     // The region had a life before the sender's disk.
+  std::vector<NamespaceId> lost{};  // The region has once lost its copy of these databases.
 
   friend bool operator==(const LoadingDetails&, const LoadingDetails&) = default;
   bool empty() const { return *this == LoadingDetails{}; }
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(is_returning, has_given_up, incarnation);
+    archive(is_returning, has_given_up, incarnation, has_disk, has_predecessor, lost);
     if constexpr (Archive::is_loading::value) {
       codec::Require(incarnation <= kIncarnationTold, "no such life");
     }

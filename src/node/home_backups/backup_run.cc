@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/perhaps_done.h"
 #include "api/request_rules.h"
 #include "node/standbys/copy_rows.h"
 #include "types/entry_reader.h"
@@ -27,8 +28,15 @@ std::optional<api::ClientAnswer> ObjectionOfRestore(types::HomeSlot& slot,
   return Refused(api::Status::kUnavailable, kClosedForRestore);
 }
 
+// A node that has forwarded the request twice marks every failure as perhaps done.
 bool IsObjectionOfRestore(const api::ClientAnswer& answer) {
-  return answer.message == kClosedForRestore;
+  return answer.status == api::Status::kUnavailable &&
+         api::CauseIn(answer.message) == api::CauseIn(kClosedForRestore);
+}
+
+api::ClientAnswer RefusalOfClosed(const std::string& space) {
+  return Refused(api::Status::kUnavailable,
+                 "namespace '" + space + "' is closed: " + kClosedForRestore);
 }
 
 std::optional<api::HomeDatabaseState> StateOfDatabase(const std::optional<Bytes>& control) {

@@ -15,6 +15,8 @@ namespace meridian::node {
 std::optional<api::ClientAnswer> ObjectionOfRestore(types::HomeSlot& slot,
                                                     const AwaitedDatabases& awaited);
 bool IsObjectionOfRestore(const api::ClientAnswer& answer);
+// Returns what the client is told after that objection.
+api::ClientAnswer RefusalOfClosed(const std::string& space);
 
 class HomeBackupRun {
  public:

@@ -7,6 +7,7 @@
 #include "api/region_rules.h"
 #include "api/request_rules.h"
 #include "local/messages/home_messages.h"
+#include "node/home_backups/backup_run.h"
 
 namespace meridian::node {
 namespace {
@@ -185,6 +186,9 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
     if (from.role == Role::kGateway) served_at_[request.asked] = now.monotonic;
     return Succeed(now, at, *answer, std::move(encoded), note.owed);
   }
+  // Whatever an earlier try has written is erased or lost with the database.
+  if (IsObjectionOfRestore(*answer))
+    return Fail(now, at, RefusalOfClosed(request.step.space), false);
   // An earlier start of this node has had higher numbers, for its clock was ahead.
   if (note.overtaken_by >= request.step.ticket.number) {
     last_number_ = std::max(last_number_, note.overtaken_by) + 1;

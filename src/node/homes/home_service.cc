@@ -10,12 +10,23 @@
 #include "node/homes/home_order.h"
 #include "node/region_loading.h"
 #include "node/standbys/home_logs.h"
+#include "types/entry_reader.h"
 
 namespace meridian::node {
 namespace {
 
 Bytes EncodedRefusal(api::Status status, std::string why) {
   return api::EncodeAnswer(api::Refused(status, std::move(why)));
+}
+
+// A node on an empty disk may hear of a lost database before it has the topology that names it.
+void AwaitLostWithoutLogs(const topology::Topology& topology, AwaitedDatabases& awaited,
+                          Turn& turn) {
+  for (const NamespaceId id : awaited.ClosedInANewLog()) {
+    const topology::Namespace* const space = topology.FindNamespace(id);
+    const topology::Placement* const home = space == nullptr ? nullptr : topology.HomeOf(*space);
+    if (home != nullptr && !home->HasLog()) awaited.Add(id, turn);
+  }
 }
 
 }  // namespace
@@ -84,6 +95,13 @@ void HomeService::Await(RequestTag tag, const std::vector<NamespaceId>& spaces) 
   logs_->FollowView();
   host_.turn.Reply(tag, api::EncodeAnswer({.values = {Encode(api::HomeBackupResult{})}}),
                    host_.turn.Barrier());
+}
+
+void HomeService::CloseLost(Moment now, const std::vector<NamespaceId>& lost) {
+  if (!awaited_.NoteLost(lost)) return;
+  AwaitLostWithoutLogs(ring_.topology(), awaited_, host_.turn);
+  sweeper_.OnEffects(now, {.littered = lost});
+  logs_->FollowView();
 }
 
 void HomeService::Begin(Moment now, RequestTag tag, api::Transact step) {
@@ -163,6 +181,7 @@ void HomeService::OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer an
                               const types::HomeEffects& effects) {
   for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
   closed_.erase(effects.space);
+  if (effects.progress) swept_.insert(effects.space);
   sweeper_.OnEffects(now, effects);
   std::optional<api::ClientAnswer> due =
       waiters_.OnDecided(now.monotonic, id, std::move(answer), effects);
@@ -184,6 +203,7 @@ void HomeService::EndTurn(Moment now) {
 }
 
 void HomeService::FollowView() {
+  AwaitLostWithoutLogs(ring_.topology(), awaited_, host_.turn);
   sweeper_.FollowView();
   logs_->FollowView();
   journals_->FollowView();
@@ -239,14 +259,38 @@ std::string HomeService::HindranceOf(Instant now, crdt::PartitionKey partition) 
   if (host_.liveness.HealthOf({ring_.self().number}).is_disk_hung)
     why = "the disk of " + ring_.topology().NameOf(ring_.self()) + " hangs";
   if (!why.empty()) return "home " + name + " fails commands: " + why;
-  for (const NamespaceId id : closed_) {
-    const topology::Namespace* const space = ring_.topology().FindNamespace(id);
-    if (space != nullptr && space->placement == partition.placement)
-      why.append(why.empty() ? "" : ", ").append(space->name);
-  }
+  for (const NamespaceId id : ClosedIn(partition.placement))
+    why.append(why.empty() ? "" : ", ").append(ring_.topology().FindNamespace(id)->name);
   if (why.empty()) return {};
-  return "home " + name + " keeps " + why + " closed until `meridian restore BACKUP --home " +
+  return "home " + name + " keeps " + why + std::string(api::kClosedUntil) + "BACKUP --home " +
          name + "` has ended; `meridian home give-up " + name + "` goes on without those keys";
+}
+
+// The first sweep takes a moment, in which a check must not find an awaited database open.
+std::set<NamespaceId> HomeService::ClosedIn(PlacementId home) const {
+  const topology::Topology& topology = ring_.topology();
+  const types::HomeLayout layout(topology.PartitionOfHome(home), topology.partition_bits);
+  const auto is_closed = [&](NamespaceId id) {
+    host_.turn.prefetches().AllowBlocking();
+    const auto read = [&](const Bytes& name) -> std::optional<Bytes> {
+      const crdt::RowKey key{home, id, name, {}};
+      const crdt::Row row = host_.coordinator.replica().Read(key, key.token());
+      const std::optional<ByteView> value = types::ShownValueIn(crdt::Policy::kLww, row, 0);
+      return value ? std::optional(Bytes(*value)) : std::nullopt;
+    };
+    const std::optional<Bytes> control = read(layout.ControlRow());
+    return control ? *control == kControlOfARestore
+                   : awaited_.Has(id) && !read(layout.RestoreRow());
+  };
+  const std::vector<NamespaceId> suspects = awaited_.ClosedInANewLog();
+  std::set<NamespaceId> closed;
+  for (const topology::Namespace& space : topology.namespaces) {
+    if (space.placement != home) continue;
+    const bool is_unswept =
+        !swept_.contains(space.id) && std::ranges::count(suspects, space.id) != 0;
+    if (closed_.contains(space.id) || (is_unswept && is_closed(space.id))) closed.insert(space.id);
+  }
+  return closed;
 }
 
 bool HomeService::Leads(Moment now, crdt::PartitionKey partition) const {

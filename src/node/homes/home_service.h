@@ -80,6 +80,8 @@ class HomeService {
   bool Serve(Moment now, RequestTag tag, api::KeyCommand& command);
   // `step` is an encoded api::HomeBackupStep.
   void ServeBackup(Moment now, RequestTag tag, ByteView step, bool may_write);
+  // The region has lost its copy of these databases. The list only grows.
+  void CloseLost(Moment now, const std::vector<NamespaceId>& lost);
   void OnRequest(Moment now, ProcessId gateway, const local::HomeRequest& request);
   bool IsOfOwnClient(const HomeOrigin& origin) const;
   void Answer(const HomeOrigin& origin, Bytes answer);
@@ -121,12 +123,14 @@ class HomeService {
   // These two are those of HomeLogsHost.
   Fitness FitnessOf(crdt::PartitionKey partition) const;
   std::string HindranceOf(Instant now, crdt::PartitionKey partition) const;
+  std::set<NamespaceId> ClosedIn(PlacementId home) const;
   bool Leads(Moment now, crdt::PartitionKey partition) const;
 
   const HomeServiceHost host_;
   const topology::Ring& ring_;
   AwaitedDatabases awaited_;
   std::set<NamespaceId> closed_;  // The last sweep has found these closed for a restore.
+  std::set<NamespaceId> swept_;   // Some sweep has found these open.
   // These two are behind pointers, so that the users of a node need not compile their headers.
   const std::unique_ptr<HomeLogs> logs_;
   const std::unique_ptr<RowJournals> journals_;

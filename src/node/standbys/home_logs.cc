@@ -101,7 +101,7 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement,
     if (region.state == topology::RegionState::kDrained) settings.drained.insert(id);
   }
   if (!ring_.Supports(Capability::kHealthNotices)) return settings;
-  settings.notes = {host_.fitness(home.partition), host_.awaited.all()};
+  settings.notes = {host_.fitness(home.partition), host_.awaited.ClosedInANewLog()};
   std::erase_if(settings.notes.awaited, [&](NamespaceId id) {
     const topology::Namespace* const database = topology.FindNamespace(id);
     return database == nullptr || database->placement != placement.id;

@@ -87,13 +87,14 @@ TEST(RegionCheckTest, AWatermarkSaysNothingOfAHome) {
               HasSubstr("Without us-east, no complete copy of it is known."));
 }
 
-TEST(RegionCheckTest, ASafeVerdictTellsOfAHomeThatDoesNotServe) {
+TEST(RegionCheckTest, AHomeThatDoesNotServeFailsTheCheck) {
   const RegionReport report = CheckOfUsWithAHome(
       SurveyOf({EvidenceOf(kUs), EvidenceOf(kEu), EvidenceOf(kAp)}), api::CopyCondition::kBlank);
-  EXPECT_EQ(report.exit_code, 0);
+  EXPECT_EQ(report.exit_code, 1);
+  EXPECT_EQ(report.json["safe"], false);
   EXPECT_THAT(report.text, HasSubstr("had acknowledged outside homes when this check began"));
   EXPECT_THAT(report.text, HasSubstr("written outside homes in the last 0.4 s"));
-  EXPECT_THAT(report.text, HasSubstr("safe, but not every home serves."));
+  EXPECT_THAT(report.text, HasSubstr("Home queues refuses its clients."));
   EXPECT_EQ(report.json["homes_not_serving"], nlohmann::json::array({"queues"}));
 }
 

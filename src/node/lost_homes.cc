@@ -1,0 +1,85 @@
+#include "node/lost_homes.h"
+
+#include <algorithm>
+
+#include "base/fail_stop.h"
+
+namespace meridian::node {
+namespace {
+
+constexpr ByteView kLostHomesKey = "lost_homes";
+constexpr std::uint8_t kLostHomesVersion = 1;
+// A process that knows the system's format tells it to one that does not within this time.
+constexpr Duration kFormatIsToldWithin = std::chrono::seconds(3);
+
+}  // namespace
+
+void LostHomes::Start(bool is_empty) {
+  if (const auto stored = OrStop(turn_.Get(Column::kMeta, kLostHomesKey)))
+    record_ = stored_ = OrStop(DecodeVersioned<Record>(kLostHomesVersion, *stored));
+  record_.is_blank = record_.is_blank || is_empty;
+  Store();
+}
+
+// The record of a node that has loaded and lost nothing is erased.
+void LostHomes::Store() {
+  if (std::exchange(stored_, record_) == record_) return;
+  if (!record_.is_blank && record_.databases.empty())
+    return turn_.Erase(Column::kMeta, Bytes(kLostHomesKey));
+  turn_.Put(Column::kMeta, Bytes(kLostHomesKey), EncodeVersioned(kLostHomesVersion, record_));
+}
+
+void LostHomes::OnRemembered(Instant now) {
+  remembered_until_ = now + kFormatIsToldWithin;
+}
+
+void LostHomes::OnEarlierWrite() {
+  if (record_.is_blank && !std::exchange(record_.has_predecessor, true)) has_news_ = true;
+}
+
+bool LostHomes::Add(NamespaceId database) {
+  if (std::ranges::count(record_.databases, database) != 0) return false;
+  record_.databases.push_back(database);
+  return true;
+}
+
+void LostHomes::Take(NodeId peer, const local::LoadingDetails& details) {
+  details.has_disk ? void(with_disks_.insert(peer)) : void(with_disks_.erase(peer));
+  if (details.has_predecessor && record_.is_blank) record_.has_predecessor = true;
+  for (const NamespaceId database : details.lost) Add(database);
+}
+
+void LostHomes::AddTo(local::LoadingDetails& details) const {
+  details.has_disk = !record_.is_blank;
+  details.has_predecessor = record_.has_predecessor;
+  details.lost = record_.databases;
+}
+
+// The copy of a home with a log gets a row that doubts it, so it need not be empty.
+bool LostHomes::IsLost(const topology::Placement& home, const IsEmpty& is_empty) const {
+  const crdt::PartitionKey key{home.id, ring_.topology().PartitionOfHome(home.id)};
+  const auto has_disk = [this](NodeId node) { return with_disks_.contains(node); };
+  return ring_.IsMine(key) && std::ranges::none_of(ring_.ListOf(key)->Primaries(), has_disk) &&
+         (home.HasLog() || is_empty(key));
+}
+
+void LostHomes::Settle(Instant now, Format format, const IsEmpty& is_empty) {
+  if (!record_.is_blank || !Supports(format, Capability::kClosingLostHomes)) return;
+  if (now < remembered_until_) OnEarlierWrite();
+  if (!record_.has_predecessor || !ring_.IsKnown()) return;
+  for (const topology::Placement& home : ring_.topology().placements) {
+    if (!home.IsHome() || !IsLost(home, is_empty)) continue;
+    bool is_news = false;
+    for (const topology::Namespace& space : ring_.topology().namespaces) {
+      if (space.placement == home.id && Add(space.id)) is_news = true;
+    }
+    has_news_ = has_news_ || is_news;
+    if (is_news && !home.HasLog()) {
+      log_.Write(Severity::kWarning, "home " + home.name +
+                                         " has lost its only disks, and stays closed until it is "
+                                         "restored or given up");
+    }
+  }
+}
+
+}  // namespace meridian::node

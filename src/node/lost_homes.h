@@ -1,0 +1,80 @@
+// Finds the homes whose copy in this region was lost with the disks of all its replicas.
+//
+//     this node has started on an empty disk, and is still loading
+//     and somebody remembers an earlier life of the region, so the system is not new
+//     and no other replica of the home has its disk
+//         the home's databases are lost here, durably, and the node's peers learn that too
+//
+// They stay closed until they get rows from a standby or a restore (standbys/awaited_databases.h).
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "base/turn.h"
+#include "local/messages/loading_messages.h"
+#include "topology/ring.h"
+
+namespace meridian::node {
+
+class LostHomes {
+ public:
+  // Whether this node's copy has been filled from its peers, and has nothing.
+  using IsEmpty = std::function<bool(crdt::PartitionKey)>;
+
+  // The references must outlive this object.
+  LostHomes(const topology::Ring& ring, Turn& turn, Log& log)
+      : ring_(ring), turn_(turn), log_(log) {}
+
+  void Start(bool is_empty);
+  // A process of this region remembers the node. A system that is only beginning may have been
+  // set up twice, so this counts only if the system turns out to have a format already.
+  void OnRemembered(Instant now);
+  // Somebody holds a write of this node that its disk has not made.
+  void OnEarlierWrite();
+  void Take(NodeId peer, const local::LoadingDetails& details);
+  void AddTo(local::LoadingDetails& details) const;
+
+  // Whether it started on an empty disk, and has not finished loading since.
+  bool is_blank() const { return record_.is_blank; }
+  bool HasWork() const { return record_.is_blank || record_ != stored_; }
+  // Call this at the end of each turn while there is work. `format` is the system's.
+  void Settle(Instant now, Format format, const IsEmpty& is_empty);
+  void EndLoading() { record_.is_blank = false; }
+  void Store();
+
+  const std::vector<NamespaceId>& databases() const { return record_.databases; }
+  // Returns true once after the peers have to be told something new.
+  bool TakeNews() { return std::exchange(has_news_, false); }
+
+ private:
+  struct Record {
+    bool is_blank = false;
+    bool has_predecessor = false;  // The region had a life before the present disk.
+    std::vector<NamespaceId> databases{};
+
+    friend bool operator==(const Record&, const Record&) = default;
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(is_blank, has_predecessor, databases);
+    }
+  };
+
+  bool Add(NamespaceId database);
+  bool IsLost(const topology::Placement& home, const IsEmpty& is_empty) const;
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  Log& log_;
+  Record record_;
+  Record stored_;
+  Instant remembered_until_{};
+  std::set<NodeId> with_disks_;
+  bool has_news_ = false;
+};
+
+}  // namespace meridian::node
