@@ -33,6 +33,9 @@ struct RunOptions {
   bool wide = false;
   // Whole regions lose their disks, in a run of its own kind (rebuild_run.h).
   bool rebuilds = false;
+  // Whole regions stop, and return on their disks, on snapshots or on empty ones, in a run of its
+  // own kind (return_run.h).
+  bool returns = false;
   // A home has standbys, and its region is cut off, wiped or left, in a run of its own kind
   // (failover_run.h).
   bool failovers = false;
