@@ -12,9 +12,11 @@
 #include "local/messages/copy_messages.h"
 #include "local/messages/disk_messages.h"
 #include "local/messages/each_quorum_messages.h"
+#include "local/messages/feed_messages.h"
 #include "local/messages/fill_messages.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/journal_messages.h"
+#include "local/messages/loading_messages.h"
 #include "local/messages/order_messages.h"
 #include "local/messages/replica_messages.h"
 #include "local/messages/sequencer_messages.h"
@@ -366,6 +368,14 @@ api::Command DeleteWhatTheCopyHas(api::Command command, const topology::Topology
 }
 
 Bytes ForgetDisks(const Bytes& body) {
+  if (std::optional<local::FeedOrder> order = UnpackIf<local::FeedOrder>(body)) {
+    order->incarnation = 0;
+    return local::Pack(*order);
+  }
+  if (std::optional<local::LoadingAnswer> answer = UnpackIf<local::LoadingAnswer>(body)) {
+    answer->details.incarnation = 0;
+    return local::Pack(*answer);
+  }
   const std::optional<local::DiskKnown> known = UnpackIf<local::DiskKnown>(body);
   if (!known) return body;
   return local::Pack(local::DiskKnown{known->nonce, 0, 0, known->empty});

@@ -23,7 +23,7 @@ Bytes ListWhatTheContextCovers(const Bytes& body);
 // its disk keeps it from doing so).
 void ForgetIncarnation(SimStorage& disk);
 
-// Peers remember nothing of a node's disk: a DiskKnown that says so. Without this a node that lost
+// Peers and gateways remember nothing of a node, and tell it so. Without this a node that lost
 // what it had acknowledged, or its incarnation, is found out and filled.
 Bytes ForgetDisks(const Bytes& body);
 
