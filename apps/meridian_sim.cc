@@ -32,6 +32,7 @@ struct Arguments {
   bool log_alone = false;
   bool wide = false;
   bool rebuilds = false;
+  bool returns = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -114,6 +115,9 @@ const std::map<std::string, sim::Plant> kPlants{
     {"need-no-dots", sim::Plant::kNeedNoDots},
     {"need-no-entries", sim::Plant::kNeedNoEntries},
     {"fresh-standbys", sim::Plant::kFreshStandbys},
+    {"serve-on-return", sim::Plant::kServeOnReturn},
+    {"mint-unasked", sim::Plant::kMintUnasked},
+    {"open-lost-homes", sim::Plant::kOpenLostHomes},
 };
 
 constexpr const char* kFooter =
@@ -139,6 +143,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.homes = arguments.homes;
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
+  options.returns = arguments.returns;
   options.failovers = arguments.failovers;
   options.crowds = arguments.crowds;
   options.nearest = arguments.nearest;
@@ -161,6 +166,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.homes) command += *arguments.homes ? " --homes" : " --no-homes";
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
+  if (arguments.returns) command += " --returns";
   if (arguments.failovers) command += " --failovers";
   if (arguments.crowds) command += " --crowds";
   if (arguments.nearest) command += " --nearest";
@@ -330,6 +336,10 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
                "under the faults of --failovers, clients read the nearest copy or a standby")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log", "--outages");
+  app.add_flag("--returns", arguments.returns,
+               "whole regions stop, and return on their disks, on snapshots or on empty disks")
+      ->excludes(homes, rebuilds, failovers)
+      ->excludes("--home-log", "--outages", "--nearest");
 }
 
 }  // namespace

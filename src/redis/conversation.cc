@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "api/loading.h"
 #include "api/program.h"
 #include "base/cluster_slot.h"
 #include "base/count_text.h"
@@ -256,7 +257,10 @@ std::string Conversation::ObjectionTo(const Call& call, const RespParser::Comman
     return NeedsHomeError(*call.command) +
            (around_.home_advice ? "; " + around_.home_advice() : "");
   }
-  if (!why_loading_.empty() && NeedsLoadedRegion(*call.command)) return "LOADING " + why_loading_;
+  if (!why_loading_.empty() && NeedsLoadedRegion(*call.command) &&
+      !(call.database.is_home && api::SparesHomes(why_loading_))) {
+    return "LOADING " + why_loading_;
+  }
   if (call.command->use != Use::kConnection && call.database.space.empty()) {
     return "ERR the topology has no namespace with policy lww for this database; name one there";
   }

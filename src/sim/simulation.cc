@@ -41,6 +41,7 @@
 #include "sim/pair_workload.h"
 #include "sim/rebuild_run.h"
 #include "sim/redis_workload.h"
+#include "sim/return_run.h"
 #include "sim/sketch_workload.h"
 #include "sim/type_workload.h"
 #include "sim/workload.h"
@@ -566,6 +567,7 @@ RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
       HasCrowds(options))
     return RunFailovers(seed, options);
   if (options.outages || IsOfOutages(options.plant)) return RunOutages(seed, options);
+  if (options.returns || IsOfReturns(options.plant)) return RunReturns(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }
 

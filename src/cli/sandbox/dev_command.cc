@@ -184,7 +184,9 @@ int Restart(const CommonOptions& common, const std::string& name) {
   if (const auto started = StartAnew(*sandbox, *process); !started) return Failed(started.error());
   lock->Release();
   const auto patience = std::chrono::seconds(60);
-  return AwaitReady(*sandbox, {process}, Awaited::kStarted, patience) ? kExitOk : kExitNo;
+  if (!AwaitReady(*sandbox, {process}, Awaited::kStarted, patience)) return kExitNo;
+  if (process->role == Role::kNode) AwaitReturn(process->http, std::chrono::seconds(4));
+  return kExitOk;
 }
 
 // Tells the emulator: verb is "cut" or "heal".

@@ -11,6 +11,7 @@
 #include "sim/world/planted_homes.h"
 #include "sim/world/planted_programs.h"
 #include "sim/world/planted_reads.h"
+#include "sim/world/planted_starts.h"
 #include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
@@ -54,6 +55,9 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kNeedNoDots: return NeedNoDots;
     case Plant::kNeedNoEntries: return NeedNoEntries;
     case Plant::kFreshStandbys: return PostdatePulses;
+    case Plant::kServeOnReturn: return GiveUpAtOnce;
+    case Plant::kMintUnasked: return ClearWithoutAsking;
+    case Plant::kOpenLostHomes: return HideEarlierWrites;
     default: return nullptr;
   }
 }

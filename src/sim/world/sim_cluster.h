@@ -109,6 +109,10 @@ enum class Plant {
   kNeedNoDots,     // a sequencer tells that any copy shows a write
   kNeedNoEntries,  // a home tells that any standby shows a write
   kFreshStandbys,  // a standby never finds itself too far behind
+  // These are bugs of loading (planted_starts.h).
+  kServeOnReturn,  // a region with its disks serves before it has what it has missed
+  kMintUnasked,    // a node mints before the other regions have told its incarnations
+  kOpenLostHomes,  // a wiped region takes itself for a new one
 };
 
 // How the system of a run begins.
