@@ -46,7 +46,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
       feed_(ring_, turn_, replica_, options_.receiver.bytes_per_answer),
       upgrade_(ring_, turn_, log, view_change_, options_.protocol_ceiling, options_.chance),
-      loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
+      loading_(ring_, turn_, log, upgrade_.gossip(), liveness_, options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
                disk_check_, signer, log),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
@@ -96,27 +96,56 @@ void RingNode::Open(Moment now) {
   ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
-  loading_.Start(now, disk_check_.has_mark());
+  has_disk_shared_ = disk_check_.SharedIncarnationOf({ring_.self().number}) != 0;
+  loading_.Start(now, disk_check_.has_mark(), disk_check_.is_empty());
   replica_.minter().incarnations().StartClock(now);
   BeginWhenJudged(now);
 }
 
 void RingNode::BeginWhenJudged(Moment now) {
   if (!replica_.minter().incarnations().MayBegin(now.monotonic)) return;
-  if (!begun_ && loading_.AwaitsAnswers(now)) return;
+  if (!begun_ && loading_.AwaitsAnswers(now, !ordering_gateways_.empty())) return;
   if (begun_ ? disk_check_.contradicted() : disk_check_.judged()) Begin(now);
 }
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
-  if (!loading_.OnAnswer(from, answer) || begun_) return;
-  peer_clocks_.Add(now, from, answer.clock_ms);
+  if (!loading_.OnAnswer(now, from, answer)) return;
+  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierWrite();
+  if (begun_) {
+    disk_check_.OnUsed(answer.details.incarnation, may_have_shared_);
+  } else if (loading_.IsInDoubt()) {
+    peer_clocks_.Add(now, from, answer.clock_ms);
+  }
+  BeginWhenJudged(now);
+}
+
+// A gateway's first order precedes this start's first report to it, so it names an earlier start.
+// That gateway would take the reports of the same incarnation for old ones.
+void RingNode::OnFirstOrder(Moment now, const local::FeedOrder& order) {
+  const auto used = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(order.incarnation, local::kIncarnationTold));
+  known_to_gateways_ = std::max(known_to_gateways_, used);
+  if (order.since != 0 && disk_check_.is_empty()) loading_.lost_homes().OnRemembered(now.monotonic);
+  if (begun_) disk_check_.OnUsed(used, false);
   BeginWhenJudged(now);
 }
 
 void RingNode::SettleLoading() {
   if (!loading_.HasWork()) return;
   const bool has_room = options_.Room(ring_) != DiskRoom::kNone;
-  if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room)) disk_check_.LookAtOwnDots();
+  const auto is_empty = [this](crdt::PartitionKey key) {
+    return !replica_.Lacks(key) && replica_.log().Seen(key).empty();
+  };
+  if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room, is_empty))
+    disk_check_.LookAtOwnDots();
+  if (begun_) clients_.homes().CloseLost(now_, loading_.lost_homes().databases());
+  if (begun_ && !may_have_shared_ && !loading_.withholds()) {
+    disk_check_.OnUsed(disk_check_.SharedIncarnationOf({ring_.self().number}), false);
+    BeginWhenJudged(now_);
+  }
+  may_have_shared_ = may_have_shared_ || (begun_ && !loading_.withholds());
+  has_disk_shared_ = has_disk_shared_ || may_have_shared_;
+  replica_.minter().HoldShared(loading_.withholds());
 }
 
 // Draws the next incarnation: at the start, and when this disk turns out late to be an old one.
@@ -138,13 +167,16 @@ void RingNode::Begin(Moment now) {
   // An old copy may hide a start of a moment ago, of which no peer has heard.
   const bool is_old = disk_check_.must_fill() && !disk_check_.is_empty();
   const std::uint32_t used =
-      std::max({disk_check_.known_incarnation(), peer_clocks_.IncarnationReached(now),
-                is_old ? local::IncarnationAt(now.wall) : 0});
+      std::max({disk_check_.known_incarnation(), known_to_gateways_,
+                peer_clocks_.IncarnationReached(now), is_old ? local::IncarnationAt(now.wall) : 0});
   replica_.minter().Begin(now, used, options_.chance);
+  may_have_shared_ = !loading_.withholds();
+  replica_.minter().HoldShared(loading_.withholds());
   disk_check_.Begin(now);
   coordinator_.Start();
   coordinator_.ReadAgain(now);
   clients_.Start(replica_.actor());
+  clients_.homes().CloseLost(now, loading_.lost_homes().databases());
   clients_.homes().logs().Begin(disk_check_.must_fill() ||
                                 (!disk_check_.is_empty() && loading_.has_doubted()));
   broadcasts_.Start(replica_.actor());
@@ -203,6 +235,8 @@ void RingNode::Decode(Moment now, Message message, local::Addressee addressee) {
     }
     return;
   }
+  const auto* const order = std::get_if<local::FeedOrder>(&*decoded);
+  if (order != nullptr && ordering_gateways_.insert(message.from).second) OnFirstOrder(now, *order);
   const bool is_stale = !addressee.empty() && addressee.incarnation != detector_.own().incarnation;
   if (is_stale && IsOnlyForAddressee(ring_, *decoded)) return;
   Take(now, {{std::move(message), *std::move(decoded), now.monotonic}, {}, bytes});
