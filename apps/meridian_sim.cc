@@ -75,6 +75,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"finalize-early", sim::Plant::kFinalizeEarly},
     {"finalize-beside-0.3", sim::Plant::kFinalizeBeside03},
     {"finalize-beside-0.4", sim::Plant::kFinalizeBeside04},
+    {"finalize-beside-0.5", sim::Plant::kFinalizeBeside05},
     {"confirm-early", sim::Plant::kConfirmEarly},
     {"hide-remote-rows", sim::Plant::kHideRemoteRows},
     {"forget-goals", sim::Plant::kForgetGoals},

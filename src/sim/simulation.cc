@@ -62,6 +62,7 @@ Origin OriginOf(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kFinalizeEarly) return Origin::kFormat2;
   if (plant == Plant::kFinalizeBeside03) return Origin::kFormat3;
   if (plant == Plant::kFinalizeBeside04) return Origin::kFormat4;
+  if (plant == Plant::kFinalizeBeside05) return Origin::kFormat5;
   return plant == Plant::kNothing ? DrawOrigin(Random(HashOf("origin", seed))) : Origin::kFinalized;
 }
 
@@ -481,6 +482,7 @@ class Run {
     if (cluster_options_.origin == Origin::kFormat2) report.drawn += "; an upgrade from format 2";
     if (cluster_options_.origin == Origin::kFormat3) report.drawn += "; an upgrade from format 3";
     if (cluster_options_.origin == Origin::kFormat4) report.drawn += "; an upgrade from format 4";
+    if (cluster_options_.origin == Origin::kFormat5) report.drawn += "; an upgrade from format 5";
     if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";

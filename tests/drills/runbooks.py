@@ -19,7 +19,7 @@ from .traffic import Traffic
 from .writes import NAMESPACES, Write, WriteLedger, now_ms, require_held
 
 FIRST_REGIONS = {"us-east": 19100, "eu-west": 19200, "ap-south": 19300}
-FORMAT = 5  # A new system takes it by itself.
+FORMAT = 6  # A new system takes it by itself.
 
 
 class Operator:

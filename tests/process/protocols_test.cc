@@ -20,7 +20,7 @@ TEST(ProtocolsTest, ProcessesAreReplacedOneByOneWithoutAFailedRequest) {
     return cluster.Bench({"-o", "mix", "--rate", "50", "--keys", "200", "--value-bytes", "40000",
                           "--seconds", "60"});
   });
-  for (const std::string protocol : {"4", "5"}) {
+  for (const std::string protocol : {"5", "6"}) {
     for (const std::string region : {"us-east", "eu-west"}) {
       for (const std::string process : {"-1", "-2", "-3", "-gw-1"}) {
         const auto replaced = cluster.Shell("MERIDIAN_PROTOCOL=" + protocol +
@@ -47,7 +47,7 @@ TEST(ProtocolsTest, ANewSystemIsFinalizedAndNoCeilingGoesBelowItsFormat) {
   for (const std::string process : {"us-east-1", "us-east-gw-1"}) {
     const auto replaced = cluster.Shell("MERIDIAN_PROTOCOL=2 meridian dev restart " + process);
     ASSERT_EQ(replaced.code, 0) << replaced.output;
-    EXPECT_TRUE(Eventually([&] { return cluster.StatusNumber(process, "protocol") == 5; }));
+    EXPECT_TRUE(Eventually([&] { return cluster.StatusNumber(process, "protocol") == 6; }));
   }
   EXPECT_EQ(cluster.Put("us-east", "cart", "milk").status / 100, 2);
   EXPECT_TRUE(Eventually([&] { return cluster.Get("eu-west", "cart").status == 200; }));

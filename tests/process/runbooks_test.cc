@@ -138,7 +138,7 @@ TEST_F(RunbooksTest, GiveUpAPlacement) {
 // Processes that are held to the previous protocol stand for the previous release.
 TEST_F(RunbooksTest, Upgrade) {
   Cluster cluster({"us-east", "eu-west"});
-  setenv("MERIDIAN_PROTOCOL", "4", 1);
+  setenv("MERIDIAN_PROTOCOL", "5", 1);
   const bool is_up = cluster.Up();
   unsetenv("MERIDIAN_PROTOCOL");
   ASSERT_TRUE(is_up);

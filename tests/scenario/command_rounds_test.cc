@@ -19,10 +19,10 @@ class CommandRounds {
  public:
   CommandRounds(Origin origin, std::uint32_t nodes, std::uint16_t regions)
       : s({nodes, 1, 1, nodes, 4, regions, nodes}, 5, Plant::kNothing, origin), nodes_(nodes) {
-    if (origin == Origin::kFormat4) {
+    if (origin != Origin::kFinalized) {
       s.UpgradeAll();
       s.RunFor(std::chrono::seconds(15));
-      EXPECT_EQ(s.cluster().ring({1}).format(), 4);
+      EXPECT_EQ(s.cluster().ring({1}).format(), origin == Origin::kFormat4 ? 4 : 5);
     }
     for (int i = 0; i < 4 * kRounds; ++i) Say(i, {"SET", KeyOfRound(i), "first"});
     s.cluster().network().Watch([this](const Message& message) {
@@ -81,9 +81,11 @@ RedisWords GetOfRound(int round) {
 // An upgraded system has the same counts before it is finalized.
 class CommandRoundsTest : public testing::TestWithParam<Origin> {};
 
-INSTANTIATE_TEST_SUITE_P(, CommandRoundsTest, testing::Values(Origin::kFinalized, Origin::kFormat4),
+INSTANTIATE_TEST_SUITE_P(, CommandRoundsTest,
+                         testing::Values(Origin::kFinalized, Origin::kFormat4, Origin::kFormat5),
                          [](const auto& one) {
-                           return one.param == Origin::kFormat4 ? "Format4" : "NewestFormat";
+                           if (one.param == Origin::kFinalized) return "NewestFormat";
+                           return one.param == Origin::kFormat4 ? "Format4" : "Format5";
                          });
 
 TEST_P(CommandRoundsTest, ALoneCommandTakesFewMessages) {

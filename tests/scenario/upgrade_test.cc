@@ -192,7 +192,7 @@ class NewSystemTest : public UpgradeTest {
 TEST_F(NewSystemTest, ItTakesTheNewestFormatByItself) {
   s_.RunFor(seconds(2));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
-  EXPECT_THAT(s_.Status(kFirst), HasSubstr(R"("in_force":5)"));
+  EXPECT_THAT(s_.Status(kFirst), HasSubstr(R"("in_force":6)"));
 }
 
 TEST_F(NewSystemTest, ItServesWithoutItsLastGatewayAndTakesTheNewestFormatWithIt) {
@@ -207,20 +207,20 @@ TEST_F(NewSystemTest, ItServesWithoutItsLastGatewayAndTakesTheNewestFormatWithIt
   EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
-TEST_F(NewSystemTest, BesideRelease04ItTakesFormat4AndRisesNoFurtherUnasked) {
+TEST_F(NewSystemTest, BesideRelease05ItTakesFormat5AndRisesNoFurtherUnasked) {
   const ProcessId old = Scenario::Node(2, 3);
   Stop({1, 2, 3});
   for (const ProcessId node : s_.cluster().nodes()) s_.LoseDisk(node);
   s_.cluster().Install(old, true);
   Start({1, 2, 3});
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(4));
+  EXPECT_THAT(Formats(), Each(5));
   Replace(old);
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(4));
+  EXPECT_THAT(Formats(), Each(5));
 }
 
-TEST_F(NewSystemTest, HeldToProtocol4ItTakesFormat4) {
+TEST_F(NewSystemTest, HeldToProtocol5ItTakesFormat5) {
   Stop({1, 2, 3});
   for (const ProcessId gateway : s_.cluster().gateways()) s_.cluster().Install(gateway, true);
   for (const ProcessId node : s_.cluster().nodes()) {
@@ -229,18 +229,21 @@ TEST_F(NewSystemTest, HeldToProtocol4ItTakesFormat4) {
   }
   Start({1, 2, 3});
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(4));
+  EXPECT_THAT(Formats(), Each(5));
 }
 
-class Format4Test : public UpgradeTest {
+class UnfinalizedTest : public UpgradeTest, public testing::WithParamInterface<Format> {
  protected:
-  Format4Test() : UpgradeTest(Origin::kFormat4) {
+  UnfinalizedTest() : UpgradeTest(GetParam() == 4 ? Origin::kFormat4 : Origin::kFormat5) {
     s_.UpgradeAll();
     s_.RunFor(seconds(10));
   }
 };
 
-TEST_F(Format4Test, FinalizingNamesAProcessThatWentBackToRelease04) {
+INSTANTIATE_TEST_SUITE_P(, UnfinalizedTest, testing::Values(4, 5),
+                         [](const auto& one) { return "Format" + std::to_string(one.param); });
+
+TEST_P(UnfinalizedTest, FinalizingNamesAProcessThatWentBackToItsEarlierRelease) {
   const ProcessId old = Scenario::Node(3, 2);
   s_.Crash(old);
   s_.cluster().Install(old, true);
@@ -249,15 +252,15 @@ TEST_F(Format4Test, FinalizingNamesAProcessThatWentBackToRelease04) {
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, "not upgraded: r3-2");
   Replace(old);
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(4));
+  EXPECT_THAT(Formats(), Each(GetParam()));
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
   s_.RunFor(seconds(5));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
-TEST_F(Format4Test, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
+TEST_P(UnfinalizedTest, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
   ASSERT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
-  ASSERT_THAT(Formats({3}), Each(4));
+  ASSERT_THAT(Formats({3}), Each(GetParam()));
   Stop({3});
   s_.RunFor(seconds(30));
   Start({3});
@@ -265,7 +268,7 @@ TEST_F(Format4Test, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
   EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
-TEST_F(Format4Test, OnlyGatewaysPollForTheNextFormatAndOnlyUntilItComes) {
+TEST_P(UnfinalizedTest, OnlyGatewaysPollForTheNextFormatAndOnlyUntilItComes) {
   const auto notices_by_role = [this] {
     std::map<Role, int> notices;
     s_.cluster().network().Watch([&](const Message& message) {
@@ -284,8 +287,8 @@ TEST_F(Format4Test, OnlyGatewaysPollForTheNextFormatAndOnlyUntilItComes) {
   EXPECT_THAT(notices_by_role(), testing::IsEmpty());
 }
 
-TEST(LargeFormat4Test, FinalizingReachesNodesThatHaveNotBeenHeardLately) {
-  Scenario s({40, 1, 1, 3, 4, 1}, 5, Plant::kNothing, Origin::kFormat4);
+TEST(LargeUnfinalizedTest, FinalizingReachesNodesThatHaveNotBeenHeardLately) {
+  Scenario s({40, 1, 1, 3, 4, 1}, 5, Plant::kNothing, Origin::kFormat5);
   s.UpgradeAll();
   s.RunFor(seconds(15));
   EXPECT_EQ(s.Ask(Scenario::Node(1, 1), api::FinalizeUpgrade{}, 12'000).message, "");

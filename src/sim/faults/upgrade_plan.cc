@@ -10,12 +10,20 @@ namespace {
 
 constexpr int kTriesToFinalize = 12;
 
+const char* ReleaseNameOf(Origin origin) {
+  if (origin == Origin::kFormat3) return "0.3";
+  return origin == Origin::kFormat4 ? "0.4" : "0.5";
+}
+
 }  // namespace
 
 Origin DrawOrigin(Random random) {
   const std::uint64_t drawn = random.Below(6);
   if (drawn == 0) return Origin::kFormat2;
-  if (drawn == 2) return random.OneIn(2) ? Origin::kFormat3 : Origin::kFormat4;
+  if (drawn == 2) {
+    if (!random.OneIn(2)) return Origin::kFormat5;
+    return random.OneIn(2) ? Origin::kFormat3 : Origin::kFormat4;
+  }
   return drawn == 1 ? Origin::kNew : Origin::kFinalized;
 }
 
@@ -103,7 +111,7 @@ void UpgradePlan::LookAtFinalizing(Violations& violations) {
          std::ranges::count(region->nodes, NodeId{process.number}, &topology::Node::id) != 0);
     if (takes_part && cluster_.RunsPreviousRelease(process))
       violations.Add("finalized: " + ToString(process) + " still runs release " +
-                     (origin_ == Origin::kFormat3 ? "0.3" : "0.4"));
+                     ReleaseNameOf(origin_));
   }
 }
 

@@ -2,7 +2,7 @@
 //
 //     the processes are replaced a few at a time, also those of format 2, which should be stopped
 //     a new process that gives up is started again, as a service manager would do
-//     in a system of format 3 or 4, an operator keeps trying to finalize, also far too early
+//     in a system of format 3 to 5, an operator keeps trying to finalize, also far too early
 //
 // No disk may change, and no process may take format 3, while a region still runs format 2. None
 // may take the newest format unasked, or while a process that takes part runs an earlier release.
@@ -21,7 +21,7 @@
 
 namespace meridian::sim {
 
-// Of six runs, one upgrades from format 2, one from format 3 or 4, and one begins as a new system.
+// Of six runs, one upgrades from format 2, one from format 3 to 5, and one begins as a new system.
 Origin DrawOrigin(Random random);
 
 class UpgradePlan {
@@ -37,7 +37,7 @@ class UpgradePlan {
   std::optional<std::string> Complaint() const;
 
  private:
-  bool IsRolling() const { return origin_ == Origin::kFormat3 || origin_ == Origin::kFormat4; }
+  bool IsRolling() const { return origin_ >= Origin::kFormat3; }
   void Step();
   void Finalize(int tries_left);
   void LookAtFormat2(Violations& violations);

@@ -180,9 +180,9 @@ void SimCluster::Install(ProcessId process, bool is_previous) {
 }
 
 Protocol SimCluster::ProtocolOf(ProcessId process) const {
-  const bool lies = options_.plant == Plant::kFinalizeEarly ||
-                    options_.plant == Plant::kFinalizeBeside03 ||
-                    options_.plant == Plant::kFinalizeBeside04;
+  const bool lies =
+      options_.plant == Plant::kFinalizeEarly || options_.plant == Plant::kFinalizeBeside03 ||
+      options_.plant == Plant::kFinalizeBeside04 || options_.plant == Plant::kFinalizeBeside05;
   if (lies || !RunsPreviousRelease(process)) return kNewestProtocol;
   if (options_.origin == Origin::kFormat2) return kFormatProtocol - 1;
   return ProtocolRequiredBy(options_.origin == Origin::kNew ? kPreviousFormat : FirstFormat());
@@ -190,6 +190,7 @@ Protocol SimCluster::ProtocolOf(ProcessId process) const {
 
 Format SimCluster::FirstFormat() const {
   if (options_.origin == Origin::kFinalized) return kNewestFormat;
+  if (options_.origin == Origin::kFormat5) return 5;
   if (options_.origin == Origin::kFormat4) return 4;
   return options_.origin == Origin::kFormat3 ? 3 : kOldestFormat;
 }

@@ -64,6 +64,7 @@ enum class Plant {
   kFinalizeEarly,    // release 0.2 answers a survey as if it were this one
   kFinalizeBeside03,  // so does release 0.3
   kFinalizeBeside04,  // so does release 0.4
+  kFinalizeBeside05,  // so does release 0.5
   kConfirmEarly,      // a write at global_quorum is confirmed without waiting for another region
   kHideRemoteRows,    // other regions that are asked for a row say that they have none
   kForgetGoals,       // gateways testify that their regions have acknowledged nothing
@@ -118,6 +119,7 @@ enum class Origin {
   kFormat2,    // Its disks have format 2, and all its processes run release 0.2.
   kFormat3,    // It has format 3 from its first view on, and all its processes run release 0.3.
   kFormat4,    // It has format 4 from its first view on, and all its processes run release 0.4.
+  kFormat5,    // It has format 5 from its first view on, and all its processes run release 0.5.
 };
 
 struct ClusterOptions {

@@ -339,8 +339,8 @@ TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
   EXPECT_EQ(UnpackIf<ViewTold>(expected).value().view.format, 4);
   expected[2] = 0x31;
   EXPECT_EQ(UnpackIf<ViewTold>(expected).value().view.format, 5);
-  expected[2] = 0x41;
-  EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 6";
+  expected[2] = 0x51;
+  EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 7";
 }
 
 TEST(MessagesTest, RangesOfFormat3MayEndWithASummary) {

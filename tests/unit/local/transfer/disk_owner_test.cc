@@ -81,17 +81,21 @@ TEST_F(DiskOwnerTest, ADiskKeepsTheFormatThatItHasLearned) {
   disk.Apply(turn.Take().writes);
   EXPECT_EQ(Refusal(self), "");
   EXPECT_EQ(**disk.Get(Column::kMeta, "owner"), "\4\2\4test\1\1\4r1-1");
+  SetDiskFormat(turn, self, 5);
+  disk.Apply(turn.Take().writes);
+  EXPECT_EQ(Refusal(self), "");
+  EXPECT_EQ(**disk.Get(Column::kMeta, "owner"), "\5\1\4test\1\1\4r1-1");
   SetDiskFormat(turn, self, kNewestFormat);
   disk.Apply(turn.Take().writes);
   EXPECT_EQ(ClaimDisk(turn, self), kNewestFormat);
   EXPECT_EQ(Refusal(self), "");
-  EXPECT_EQ(**disk.Get(Column::kMeta, "owner"),
-            "\5" + Encode(kFormatRevision) + "\4test\1\1\4r1-1");
+  EXPECT_TRUE((**disk.Get(Column::kMeta, "owner"))
+                  .starts_with("\6" + Encode(kFormatRevision) + "\4test\1\1\4r1-1"));
 }
 
 TEST_F(DiskOwnerTest, ANewerFormatAndAnotherRevisionAreRefusedByName) {
-  disk.Apply({{2}, {{Column::kMeta, "owner", "\6 whatever follows"}}});
-  EXPECT_TRUE(Refusal(self).starts_with("has format 6, ")) << Refusal(self);
+  disk.Apply({{2}, {{Column::kMeta, "owner", "\7 whatever follows"}}});
+  EXPECT_TRUE(Refusal(self).starts_with("has format 7, ")) << Refusal(self);
   disk.Apply({{3}, {{Column::kMeta, "owner", "\3\77 whatever follows"}}});
   EXPECT_TRUE(Refusal(self).starts_with("has revision 63 of format 3, ")) << Refusal(self);
 }
