@@ -12,6 +12,7 @@ from tests.harness.checks import wait_until
 from tests.package.hosts_test import ADDRESSES, GUIDE, HOME, blocks_of
 from tests.package.machine import run_on_machines
 from tests.systemd.booted import BootedHost
+from tests.upgrade.rolling.releases import FINALIZE
 
 NODE, GATEWAY = "meridiand@us-east-1", "meridian-gateway@us-east-gw-1"
 UNITS = (NODE, GATEWAY)
@@ -204,7 +205,7 @@ class UpgradeTest(SystemTest):
             self.install(self.package(name))
             self.restart_in_turn()
             self.assertEqual(topology.read_text(), before)
-        self.meridian("upgrade finalize")
+        self.meridian(" ".join(FINALIZE))
         self.assertIn("the upgrade is finalized", self.meridian("upgrade status"))
         self.meridian("put list bread --region eu-west")
         self.assertEqual(self.meridian("get list --region ap-south").splitlines()[0], "bread")

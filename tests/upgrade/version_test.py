@@ -69,7 +69,7 @@ class VersionTest(unittest.TestCase):
         folder = self.new_folder()
         shutil.copy(self.binaries / "../install/meridian-config-version.cmake", folder)
         (folder / "meridian-config.cmake").touch()
-        for wanted, is_found in (("0.1", True), ("0.3", True), ("0.4", True),
+        for wanted, is_found in (("0.1", True), ("0.3", True), ("0.5", True),
                                  (f"{VERSION} EXACT", True), ("99", False)):
             (folder / "CMakeLists.txt").write_text(
                 "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\n"
@@ -89,7 +89,7 @@ class VersionTest(unittest.TestCase):
         self.assertEqual(named, {VERSION})
 
     def test_only_the_table_names_a_release_by_its_commit(self) -> None:
-        commits = re.compile("|".join(commit for commit, _ in TABLE.values() if len(commit) == 7))
+        commits = re.compile("|".join({commit for commit, _ in TABLE.values()} - {"unreleased"}))
         files = [*PAGES, *ROOT.glob("src/**/*.cc"), *ROOT.glob("apps/**/*.cc")]
         self.assertEqual([str(file.relative_to(ROOT)) for file in files
                           if file != CHANGELOG and commits.search(file.read_text())], [])

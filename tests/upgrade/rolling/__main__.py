@@ -1,12 +1,13 @@
 """Upgrades three regions from an earlier release to this one under load, and checks the result.
 
-It installs what is missing, builds the earlier release from git once, and builds this one. From 0.4
-and 0.3 it then replaces the processes one by one, and takes a gateway and a whole region back and
-forward again. In format 4 a home with two standbys is under load too, and moves between the
-releases. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
+It installs what is missing, builds the earlier release from git once, and builds this one. From 0.3
+and later it then replaces the processes one by one, and takes a gateway and a whole region back and
+forward again. From format 4 on, a home with two standbys is under load too, and moves between the
+releases. In format 5 a cache is, and there are large keys and values. The topology file is never
+edited. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
 started anew, after which the old servers must be refused. No request may fail for a client that
 tries the next node, and every region must hold every acknowledged write.
-From 0.4, regions and nodes of each release then lose their disks, and are filled by the other.
+From 0.5, regions and nodes of each release then lose their disks, and are filled by the other.
 Last, the earlier release's clients must pass its whole conformance suite against the new servers.
 
 It listens on ports 18100 to 18339 of 127.0.0.1 and on free ones from 20000, as root in a network
@@ -39,7 +40,7 @@ def parse_arguments() -> argparse.Namespace:
                         default=releases.PREVIOUS,
                         help="the earlier release (default %(default)s)")
     parser.add_argument("--unfinalized", action="store_true",
-                        help="begin with a system of 0.4 that still has format 3")
+                        help="begin with a system that still has the format before its release's")
     parser.add_argument("--old-bin", type=Path, metavar="DIR",
                         help="use these programs instead of building the earlier release; its C++ "
                              f"client is tested only if {releases.CPP_RUNNER} is among them")
@@ -78,7 +79,7 @@ def main() -> int:
     isolate_network()
     try:
         if arguments.only in (None, "rollout"):
-            first_format = releases.OLDEST_RUN_FORMAT if arguments.unfinalized else release.format
+            first_format = release.format - 1 if arguments.unfinalized else release.format
             Rollout(folder, release, first_format, source, old, new).run(not arguments.plaintext,
                                                                          arguments.plant_loss)
         if arguments.only in (None, "fills") and arguments.release == releases.PREVIOUS:

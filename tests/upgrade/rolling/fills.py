@@ -11,6 +11,7 @@ from tests.harness.resp import Connection, Line, Reply
 from tests.harness.system import System
 from tests.harness.web import fetch_metrics
 
+from .releases import SETTINGS
 from .rollout import report
 
 OLD_REGION = region_of("us-east", 18100, nodes=3)
@@ -50,7 +51,7 @@ class Fills:
     def _start(self) -> None:
         system = self._system
         (system.folder / "topology.yaml").write_text(
-            topology_text("fills", 1, PROCESSES, {"default": "policy: lww"}))
+            topology_text("fills", 1, PROCESSES, {"default": "policy: lww"}, settings=SETTINGS))
         system.create_secret()
         system.start(self._old, system.processes)
         self._await_whole(PROCESSES)

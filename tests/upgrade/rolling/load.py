@@ -28,8 +28,11 @@ COUNTER = f"{SIBLINGS}/counter/visits"
 MEMBERS = f"{SIBLINGS}/set/visitors"
 REDIS_COUNTER = f"{LATEST}/counter/hits"
 FOUND_OR_NOT = (200, 300, 404)
+CACHE_DATABASE = 8
 HOME_DATABASE = 9
 BLOB_BYTES = 5000
+LONG_KEY_BYTES = 2000
+PAGED_BYTES = 9000
 
 
 class Worker(Routine):
@@ -231,6 +234,34 @@ class Format4Worker(Worker):
         self.ledger.record(f"GETRANGE {name} {BLOB_BYTES} -1", name)
 
 
+class Format5Worker(Worker):
+    """Uses long keys, and values that a home keeps in pages."""
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.set_long_key, self.set_paged_value]
+
+    def set_long_key(self, name: str) -> None:
+        key = name.ljust(LONG_KEY_BYTES, "k")
+        self.client.redis(f"SET {key} {name}")
+        self.ledger.record(f"GET {key}", name)
+
+    def set_paged_value(self, name: str) -> None:
+        self.client.redis(f"SETRANGE {name} {PAGED_BYTES} {name}")
+        self.ledger.record(f"GETRANGE {name} {PAGED_BYTES} -1", name)
+
+
+class CacheWorker(Worker):
+    """Overfills a cache, whose nearest copy may lack a key but never shows another value."""
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.cache]
+
+    def cache(self, name: str) -> None:
+        page = name.ljust(BLOB_BYTES, "x")
+        self.client.redis(f"SET {name} {page}")
+        require(self.client.redis(f"GET {name}") in (page, None), f"{name} has another value")
+
+
 class HomeWorker(CountingWorker):
     """Uses a home, which must run each command once, and in one order for all regions."""
 
@@ -320,6 +351,12 @@ class Load:
                     Format4Worker(f"{region}-format4", system.client(region), ledger),
                     HomeWorker(f"{region}-home", DatabaseClient(system, region, HOME_DATABASE),
                                home_ledger)]
+            if first_format >= 5:
+                self.workers += [
+                    Format5Worker(f"{region}-format5",
+                                  DatabaseClient(system, region, HOME_DATABASE), home_ledger),
+                    CacheWorker(f"{region}-cache", DatabaseClient(system, region, CACHE_DATABASE),
+                                ledger)]
         self._stop = threading.Event()
         self._threads: list[threading.Thread] = []
 
@@ -347,7 +384,7 @@ class Load:
 
     def summary(self) -> str:
         workers = self.workers
-        far = (Traveler, Format3Worker, HomeWorker)
+        far = (Traveler, Format3Worker, Format5Worker, HomeWorker)
         local = max(one.slowest for one in workers if not isinstance(one, far))
         remote = max(one.slowest for one in workers if isinstance(one, far))
         return (f"{len(workers)} clients, {sum(one.finished for one in workers)} operations, "

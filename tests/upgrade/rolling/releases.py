@@ -21,11 +21,15 @@ class Release:
 
 # This release opens the disks of these. docs/changelog.md has the whole table.
 RELEASES = {one.name: one for one in (Release("0.2", "8fd20b4", 2), Release("0.3", "be4f266", 3),
-                                      Release("0.4", "94637dd", 4))}
-PREVIOUS = "0.4"
+                                      Release("0.4", "94637dd", 4), Release("0.5", "92dda91c", 5))}
+PREVIOUS = "0.5"
 # A system of an older format takes this one when it is opened.
 OLDEST_RUN_FORMAT = 3
-NEWEST_FORMAT = 5
+NEWEST_FORMAT = 6
+# Scripts finalize an upgrade with these arguments of `meridian`.
+FINALIZE = ("upgrade", "finalize")
+# Every earlier release can read a topology with these settings.
+SETTINGS = ("partitions: 16",)
 # The C++ client as the conformance suite drives it. No package has it.
 CPP_RUNNER = "conformance_runner"
 RELEASE_PROGRAMS = {**PROGRAMS, "meridian-bench": "app_meridian_bench", CPP_RUNNER: CPP_RUNNER}

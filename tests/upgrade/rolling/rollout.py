@@ -10,8 +10,16 @@ from tests.harness.system import System
 
 from . import homes, old_clients
 from .ledger import Ledger
-from .load import COUNTER, HOME_DATABASE, MEMBERS, Load
-from .releases import NEWEST_FORMAT, OLDEST_RUN_FORMAT, Release, held_to_protocol, version_of
+from .load import CACHE_DATABASE, COUNTER, HOME_DATABASE, MEMBERS, Load
+from .releases import (
+    FINALIZE,
+    NEWEST_FORMAT,
+    OLDEST_RUN_FORMAT,
+    SETTINGS,
+    Release,
+    held_to_protocol,
+    version_of,
+)
 
 # In us-east, some requests are forwarded, and one gateway can take over from the other.
 PROCESSES = [*region_of("us-east", 18100, nodes=4, gateways=2),
@@ -22,6 +30,12 @@ HOME = "queues"
 HOME_PLACEMENT = (f"{HOME}: {{id: 2, replicas: {{us-east: 3, eu-west: 3, ap-south: 3}}, "
                   "home: us-east, survives: region}")
 HOME_NAMESPACE = f"jobs: {{id: 20, placement: {HOME}, database: {HOME_DATABASE}}}"
+CACHE_PLACEMENT = ("cache: {id: 3, replicas: {us-east: 3, eu-west: 3, ap-south: 3}, "
+                   "evict_above: 256K}")
+CACHE_NAMESPACE = (f"pages: {{id: 21, placement: cache, policy: lww, database: {CACHE_DATABASE}, "
+                   "read_level: one}")
+FORMAT5_SETTINGS = ["limits: {key_bytes: 4096}",
+                    "links: [{between: [us-east, eu-west], mbit: 200}]"]
 REPLICATION_SECONDS = 60
 COMPLAINTS_SHOWN = 10
 # A release of an older format logs these when it meets a finalized disk or system.
@@ -75,16 +89,25 @@ class Rollout:
             self._check_ledger()
             require(not self._load.failures(), "requests failed")
             self._check_old_clients()
+            require((self.system.folder / "topology.yaml").read_text() == self._topology(),
+                    "the topology file was edited")
             self.system.stop(*self.system.processes)
         finally:
             self.system.kill_all()
 
+    def _topology(self) -> str:
+        placements = [HOME_PLACEMENT] if self._has_home else []
+        namespaces = [HOME_NAMESPACE] if self._has_home else []
+        settings = [*SETTINGS]
+        if self._format >= 5:
+            placements.append(CACHE_PLACEMENT)
+            namespaces.append(CACHE_NAMESPACE)
+            settings += FORMAT5_SETTINGS
+        return topology_text("upgrade", 1, PROCESSES, NAMESPACES, placements, namespaces, settings)
+
     def _start_old_system(self, with_credentials: bool) -> None:
         system = self.system
-        (system.folder / "topology.yaml").write_text(
-            topology_text("upgrade", 1, PROCESSES, NAMESPACES,
-                          placements=[HOME_PLACEMENT] if self._has_home else [],
-                          other_namespaces=[HOME_NAMESPACE] if self._has_home else []))
+        (system.folder / "topology.yaml").write_text(self._topology())
         if with_credentials:
             system.create_credentials(self._old)
         else:
@@ -208,14 +231,14 @@ class Rollout:
 
     def _require_unfinished(self, state: str, reason: str) -> None:
         self._require_state(state, exit_status=1)
-        done = self.system.try_meridian(self._new, "upgrade", "finalize")
+        done = self.system.try_meridian(self._new, *FINALIZE)
         require(done.returncode == 1, f"`upgrade finalize` should refuse while {reason}")
         report(f"`upgrade status` and `finalize` exit 1 while {reason}")
 
     def _finalize(self) -> None:
         self._require_state("ready", exit_status=0)
         self._require_format(max(self._format, OLDEST_RUN_FORMAT))
-        self.system.meridian(self._new, "upgrade", "finalize")
+        self.system.meridian(self._new, *FINALIZE)
         self._require_state("finalized", exit_status=0)
         self._require_format(NEWEST_FORMAT)
         self._load.await_operations(12)
