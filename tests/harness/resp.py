@@ -155,5 +155,6 @@ class Connection:
         return self.many([words])[0]
 
     def text(self, command: str) -> Any:
-        """Spaces separate the command's words, and the reply is made `plain`."""
-        return plain(self.call(*command.encode().split()))
+        """Spaces separate the command's words, '' is the empty one, and the reply is `plain`."""
+        return plain(self.call(*(b"" if word == b"''" else word
+                                 for word in command.encode().split())))

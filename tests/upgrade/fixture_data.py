@@ -9,6 +9,10 @@ SIBLINGS = "/ns/default"
 LATEST = "/ns/latest"  # This is Redis' database 0.
 FORMAT4_TTL_QUERIES = ["TTL timed-visitors", "HTTL fields FIELDS 1 timed",
                        "HTTL fields FIELDS 1 counted"]
+# Format 4 allows keys of 1 KiB and values of 4 MiB.
+FORMAT5_LIMITS = "limits: {key_bytes: 2048, value_bytes: 5242880}"
+LONG_KEY = "k" * 1100
+HUGE_BYTES = 4 << 20
 
 
 def put(client, path, value, headers=None, **more):
@@ -134,6 +138,15 @@ def write_format4(east, west):
             "HMGET fields lasting timed expired counted": ["a", "b", None, "3"],
             "HTTL fields FIELDS 1 lasting": [-1], "GETRANGE blob 19995 -1": "fghij",
             "GET {u}count": "4", "PFCOUNT {u}visitors": 1}
+
+
+def write_format5(client):
+    """Writes the keys and values that release 0.5 has begun to allow, in a home or outside."""
+    client.redis("SET '' nameless", f"SET {LONG_KEY} long", f"SADD long-members {LONG_KEY} short",
+                 f"SETRANGE huge {HUGE_BYTES} end", "SETRANGE paged 9000 end")
+    return {"GET ''": "nameless", f"GET {LONG_KEY}": "long", "SCARD long-members": 2,
+            f"SISMEMBER long-members {LONG_KEY}": 1, f"GETRANGE huge {HUGE_BYTES} -1": "end",
+            "GETRANGE paged 9000 -1": "end"}
 
 
 def write_with_ttl(client, key, seconds, expires):

@@ -10,7 +10,7 @@ from unittest import mock
 import fixture
 import fixture_disks as disks
 import fixture_homes as data
-from fixture_data import put
+from fixture_data import put, write_format5
 from fixture_homes import DATABASES, names_in
 from tests.harness.checks import require, wait_until
 from tests.harness.resp import Connection
@@ -34,7 +34,8 @@ def without_creation_times(folder):
 
 
 class HomeGenerator:
-    def __init__(self, folder, binaries):
+    def __init__(self, folder, binaries, release):
+        self.format = release.format
         self.system = System(folder, data.PROCESSES)
         self.folder = folder
         self.binaries = binaries
@@ -65,6 +66,8 @@ class HomeGenerator:
         with without_creation_times(self.folder):
             self.start()
             self.write()
+            if self.format >= 5:
+                self.leave_evicted_keys()
             self.leave_a_discarded_write()
         self.back_up()
         self.leave_a_standby_behind()
@@ -75,7 +78,7 @@ class HomeGenerator:
         require(time.time() < expires_at, "the machine was too slow; run this again")
 
     def start(self):
-        (self.folder / "topology.yaml").write_text(data.topology())
+        (self.folder / "topology.yaml").write_text(data.topology(self.format))
         self.system.create_credentials(self.binaries)
         self.facts["tokens"] = {"writer": self.system.login.token,
                                 "revoked": self.system.create_token(self.binaries, "revoked")}
@@ -88,11 +91,20 @@ class HomeGenerator:
                               ("ap-south", data.write_large_keys)):
             self.results["queues"] |= write(self.client("queues", region))
             homes.move(self.system, self.binaries, "queues", region)
+        if self.format >= 5:
+            self.results["queues"] |= write_format5(self.client("queues"))
         for home in ("sessions", "alone"):
             self.results[home] |= data.write_list(self.client(home), home)
         put(self.system.client("us-east"), data.MERGED_KEY, "v", {"Consistency": "each_quorum"})
         self.check_results()
         self.facts["expiries"] = fixture.expiries(self.client("queues"), data.TTL_QUERIES)
+
+    def leave_evicted_keys(self):
+        cache = homes.DatabaseClient(self.system, "us-east", data.CACHE_DATABASE)
+        keys = data.overfill_cache(cache, "page")
+        wait_until(lambda: data.has_shrunk(cache), "the cache to evict")
+        self.facts["evicted"] = sorted(set(keys) - set(cache.redis("KEYS *")))
+        cache.redis("SET newest v")
 
     def leave_a_discarded_write(self):
         """The restarts also move the rows from the write-ahead log into table files."""

@@ -1,6 +1,8 @@
 """The fixture's system with homes: its layout, its data, and what that must read as."""
 
-from fixture_data import LONG_TTL
+from dataclasses import replace
+
+from fixture_data import FORMAT5_LIMITS, LONG_TTL
 from tests.harness.endpoint import transaction
 from tests.harness.layout import region_names, region_of, topology_text
 
@@ -15,19 +17,46 @@ MERGED_KEY = "/ns/default/kv/merged"
 TTL_QUERIES = ["TTL timed", "TTL timed-list", "HTTL hash FIELDS 1 timed"]
 # So many elements take several pages.
 MANY = [f"e{number:03}" for number in range(300)]
+CACHE_DATABASE = 4
+CACHE_BYTES = 64 << 10
+# Together these are three times the size of the cache.
+PAGES = 96
+PAGE = "x" * 2048
 
 
-def topology():
-    return topology_text("homes", 1, PROCESSES, {"default": "policy: siblings"}, placements=[
+def topology(stored_format):
+    placements = [
         "queues: {id: 2, replicas: {us-east: 3, eu-west: 1, ap-south: 1}, home: us-east, "
         "survives: region}",
         "sessions: {id: 3, replicas: {us-east: 3, eu-west: 1}, home: eu-west, survives: node}",
         "alone: {id: 4, replicas: {us-east: 3}, home: us-east}",
-    ], other_namespaces=[
+    ]
+    namespaces = [
         "db: {id: 100, placement: queues, databases: 0-1, notify_keyspace_events: KEA}",
         "logins: {id: 2, placement: sessions, database: 2}",
         "local: {id: 3, placement: alone, database: 3}",
-    ], settings=["partitions: 16", "pubsub: global"])
+    ]
+    settings = ["partitions: 16", "pubsub: global"]
+    if stored_format >= 5:
+        placements.append("cache: {id: 5, replicas: {us-east: 3, eu-west: 1}, evict_above: 64K}")
+        namespaces.append("pages: {id: 4, placement: cache, policy: lww, read_level: one, "
+                          f"database: {CACHE_DATABASE}}}")
+        settings += [FORMAT5_LIMITS, "links: [{between: [us-east, eu-west], mbit: 200}]"]
+    processes = [replace(process, has_sentinel=stored_format >= 5 and not process.is_gateway)
+                 for process in PROCESSES]
+    return topology_text("homes", 1, processes, {"default": "policy: siblings"}, placements,
+                         namespaces, settings)
+
+
+def overfill_cache(client, name):
+    """Returns the keys in the order in which they were written."""
+    keys = [f"{name}-{number}" for number in range(PAGES)]
+    client.redis(*(f"SET {key} {PAGE}" for key in keys))
+    return keys
+
+
+def has_shrunk(client):
+    return client.redis("DBSIZE") * len(PAGE) <= 1.3 * CACHE_BYTES
 
 
 def names_in(*regions):

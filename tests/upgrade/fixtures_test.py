@@ -1,4 +1,4 @@
-"""Starts this release on what releases 0.2 to 0.4 have written (tests/fixtures/README.md).
+"""Starts this release on what releases 0.2 to 0.5 have written (tests/fixtures/README.md).
 
     tests/run tests/upgrade/fixtures_test.py BIN_DIR [TEST_CLASS...]
 """
@@ -23,7 +23,7 @@ from tests.harness.queries import read, values_in
 from tests.harness.resp import Connection, leaves
 from tests.harness.system import System
 from tests.upgrade.rolling import homes
-from tests.upgrade.rolling.releases import NEWEST_FORMAT, OLDEST_RUN_FORMAT, RELEASES
+from tests.upgrade.rolling.releases import FINALIZE, NEWEST_FORMAT, OLDEST_RUN_FORMAT, RELEASES
 
 DISCARDS_KEPT_DAYS = 7
 FEED_RETENTION_DAYS = 365
@@ -52,9 +52,11 @@ class FixtureTest(unittest.TestCase):
     def meridian(self, *arguments):
         return self.system.meridian(self.binaries, *arguments)
 
-    def erase_disks(self):
+    def start_new_system(self, topology):
         shutil.rmtree(self.folder / "data")
         (self.folder / "data").mkdir()
+        (self.folder / "topology.yaml").write_text(topology)
+        self.start_all()
 
     def start_all(self, without=()):
         self.system.start(self.binaries, self.system.processes.keys() - set(without))
@@ -108,7 +110,7 @@ class OldDisks:
         self.check_everything("upgraded")
         self.restart()
         self.await_state("ready")
-        self.meridian("upgrade", "finalize")
+        self.meridian(*FINALIZE)
         self.check_everything("finalized")
         self.restart()
         self.await_state("finalized")
@@ -268,14 +270,15 @@ class DisksOf04(DisksOf03):
                        f"the index of keys in {client.region} to agree with the rows")
 
 
+class DisksOf05(DisksOf04):
+    release = RELEASES["0.5"]
+
+
 class BackupTest(FixtureTest):
     def start_empty_system(self, partitions=16):
         self.unpack(FIRST_PROCESSES)
-        self.erase_disks()
         text = (self.folder / "first-topology.yaml").read_text()
-        (self.folder / "topology.yaml").write_text(
-            text.replace("partitions: 16", f"partitions: {partitions}"))
-        self.start_all()
+        self.start_new_system(text.replace("partitions: 16", f"partitions: {partitions}"))
 
     def await_newest_format(self):
         wait_until(lambda: self.formats() == {NEWEST_FORMAT}, "the empty disks to take a format")
@@ -313,8 +316,10 @@ class BackupOf02(BackupTest):
         self.system.stop(*self.system.processes)
 
 
-class BackupOf03(BackupTest):
-    release = RELEASES["0.3"]
+class BackupOf05(BackupTest):
+    """It has the empty key, which only a restore with the same ids and partitions can write."""
+
+    release = RELEASES["0.5"]
 
     def test_it_restores_into_a_new_system_of_the_newest_format(self):
         self.start_empty_system()
@@ -324,6 +329,10 @@ class BackupOf03(BackupTest):
         self.assert_restored()
         self.assert_chain_continues()
         self.system.stop(*self.system.processes)
+
+
+class BackupOf03(BackupOf05):
+    release = RELEASES["0.3"]
 
     def test_it_restores_into_another_partition_count(self):
         self.start_empty_system(partitions=32)
@@ -402,7 +411,7 @@ class HomesOf04(FixtureTest):
         self.assert_discarded_write()
         self.assertEqual(self.formats(), {self.release.format})
         self.await_state("ready")
-        self.meridian("upgrade", "finalize")
+        self.meridian(*FINALIZE)
         self.assert_every_copy()
         self.assert_notifications()
         self.restart()
@@ -427,8 +436,7 @@ class HomesOf04(FixtureTest):
         self.system.stop(*self.system.processes)
 
     def test_its_backups_restore_into_a_new_system_of_the_newest_format(self):
-        self.erase_disks()
-        self.start_all()
+        self.start_new_system((self.folder / "topology.yaml").read_text())
         self.await_state("finalized")
         self.results = {home: {query: self.results[home][query] for query in queries}
                         for home, queries in self.expected["in_backup"].items()}
@@ -447,6 +455,36 @@ class HomesOf04(FixtureTest):
         self.meridian("backup", *ENCRYPTED, "--region", "us-east")
         self.assertIn("the Merkle roots of all", self.meridian("restore", *ENCRYPTED, "--check"))
         self.system.stop(*self.system.processes)
+
+
+class HomesOf05(HomesOf04):
+    release = RELEASES["0.5"]
+
+    def assert_every_copy(self):
+        super().assert_every_copy()
+        self.assertEqual(self.system.page("eu-west-1", "/topology")["links"],
+                         [{"between": ["us-east", "eu-west"], "paused": False, "mbit": 200}])
+        login = self.system.login
+        with Connection.to_port(PROCESSES[0].sentinel_port, login.authority) as sentinel:
+            sentinel("AUTH", login.token)
+            _, port = sentinel.text("SENTINEL GET-MASTER-ADDR-BY-NAME us-east")
+        self.assertIn(int(port), [process.redis_port for process in fixture_homes.PROCESSES])
+
+    def assert_notifications(self):
+        super().assert_notifications()
+        self.assert_cache()
+
+    def assert_cache(self):
+        """It has kept its keys, reads them from the nearest copy, and goes on evicting."""
+        east, west = (homes.DatabaseClient(self.system, region, fixture_homes.CACHE_DATABASE)
+                      for region in REGIONS)
+        for cache in (east, west):
+            self.assertEqual(fixture.mismatches(
+                cache, {"GET newest": "v", f"EXISTS {' '.join(self.expected['evicted'])}": 0}), [])
+        metrics = self.system.metrics("eu-west-1")
+        self.assertGreater(metrics["meridian_node_nearest_reads_total"], 0)
+        fixture_homes.overfill_cache(east, "later")
+        wait_until(lambda: fixture_homes.has_shrunk(east), "the cache to evict")
 
 
 if __name__ == "__main__":

@@ -20,7 +20,7 @@ class Frozen(unittest.TestCase):
                                  "this file is frozen; put new bytes into a new file")
 
     def test_every_fixture_is_listed(self):
-        files = [path for folder in ("format2", "format3", "format4", "interface")
+        files = [path for folder in ("format2", "format3", "format4", "format5", "interface")
                  for path in (ROOT / "tests/fixtures" / folder).rglob("*")]
         fixtures = {path for path in files if path.is_file()}
         self.assertTrue(fixtures)

@@ -40,6 +40,7 @@ class Generator:
     def __init__(self, folder, binaries, release):
         self.format = release.format
         self.namespaces = FIRST_NAMESPACES | (FORMAT3_NAMESPACES if self.format >= 3 else {})
+        self.settings = [*releases.SETTINGS, *([data.FORMAT5_LIMITS] if self.format >= 5 else [])]
         self.system = System(folder, PROCESSES)
         self.folder = folder
         self.binaries = binaries
@@ -48,6 +49,9 @@ class Generator:
 
     def meridian(self, *arguments):
         return self.system.meridian(self.binaries, *arguments)
+
+    def topology(self, epoch, processes, namespaces):
+        return topology_text("fixture", epoch, processes, namespaces, settings=self.settings)
 
     def clients(self, names):
         return RegionClient([self.system.endpoint(name) for name in names])
@@ -82,12 +86,12 @@ class Generator:
     def start(self):
         system, topology = self.system, self.folder / "topology.yaml"
         # The node that joins later gets its credentials now.
-        topology.write_text(topology_text("fixture", 1, PROCESSES, self.namespaces))
+        topology.write_text(self.topology(1, PROCESSES, self.namespaces))
         system.create_credentials(self.binaries)
         self.facts["tokens"] = {
             "writer": system.login.token,
             "reader": system.create_token(self.binaries, "reader", "--namespace", "default")}
-        first = topology_text("fixture", 1, FIRST_PROCESSES, self.namespaces)
+        first = self.topology(1, FIRST_PROCESSES, self.namespaces)
         topology.write_text(first)
         (self.folder / "first-topology.yaml").write_text(first)
         system.start(self.binaries, (process.name for process in FIRST_PROCESSES))
@@ -110,6 +114,8 @@ class Generator:
         if self.format >= 4:
             self.results |= data.write_format4(self.east, self.west)
             timed += data.FORMAT4_TTL_QUERIES
+        if self.format >= 5:
+            self.results |= data.write_format5(self.east)
         for write in (data.write_values, data.write_counters, data.write_collections):
             self.results |= write(self.east, self.west)
         self.results |= data.write_with_ttl(self.east, "expired", 5, expires=True)
@@ -154,7 +160,7 @@ class Generator:
             self.system.stop(name)
             self.system.start(self.binaries, [name])
         (self.folder / "topology.yaml").write_text(
-            topology_text("fixture", 2, PROCESSES, self.namespaces | {"added": "policy: siblings"}))
+            self.topology(2, PROCESSES, self.namespaces | {"added": "policy: siblings"}))
         self.meridian("topology", "apply", "topology.yaml", "--version", "2", "--yes")
         # In release 0.2 a node never dials again if a peer has refused its key as unknown.
         await_epoch(FIRST_PROCESSES, lambda status: True)
@@ -311,7 +317,7 @@ def main():
     isolate_network()
     folder = Path(tempfile.mkdtemp(prefix="meridian-fixture-"))
     # The wait at the end of Generator also outlasts the short TTL in the homes.
-    generators = [HomeGenerator(folder / "homes", binaries)] if release.format >= 4 else []
+    generators = [HomeGenerator(folder / "homes", binaries, release)] if release.format >= 4 else []
     generators.append(Generator(folder / "system", binaries, release))
     for generator in generators:
         try:
