@@ -1,13 +1,15 @@
-"""Records a release's flags, routes, JSON fields, metrics, exit codes and defaults.
+"""Records the flags, routes, fields, metrics, exit codes and defaults in a release's manual.
 
 It observes the release's programs several times, and keeps what held every time. It builds the
 release unless scripts/upgrade-test has. tests/fixtures/README.md describes the result.
 """
 
 import argparse
+import tempfile
 from pathlib import Path
 
 from interface import RECORDS, facts
+from interface.manual import SOURCES, Manual
 from interface.observer import observe
 from tests.harness.checks import Failure
 from tests.harness.programs import isolate_network
@@ -25,10 +27,13 @@ def main() -> None:
     output = RECORDS / f"{arguments.release}.txt"
     if output.exists():
         parser.error(f"{output} exists already")
+    release = releases.RELEASES[arguments.release]
     try:
-        binaries = releases.programs_of(releases.RELEASES[arguments.release], arguments.old_bin)
+        binaries = releases.programs_of(release, arguments.old_bin)
+        with tempfile.TemporaryDirectory(prefix="meridian-manual-") as folder:
+            manual = Manual(releases.extract(release, Path(folder), *SOURCES))
         isolate_network()
-        runs = [observe(binaries) for _ in range(OBSERVATIONS)]
+        runs = [observe(binaries, manual=manual) for _ in range(OBSERVATIONS)]
     except (Failure, OSError) as error:
         raise SystemExit(f"record_interface.py: {error}")
     steady = {subject: set.intersection(*(run[subject] for run in runs)) for subject in runs[0]}

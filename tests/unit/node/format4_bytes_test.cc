@@ -2,53 +2,24 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdint>
-#include <fstream>
-#include <sstream>
-#include <string>
 #include <vector>
 
 #include "api/home_backup.h"
 #include "api/home_program.h"
 #include "api/home_report.h"
 #include "api/pages.h"
-#include "base/hex_digits.h"
 #include "homelog/messages.h"
 #include "node/listings/count_messages.h"
 #include "topology/view.h"
+#include "unit/node/golden_structs.h"
 #include "wan/messages/messages.h"
 
 namespace meridian::node {
 namespace {
 
-class Format4BytesTest : public testing::Test {
+class Format4BytesTest : public GoldenStructsTest {
  protected:
-  static std::string GoldenHex(const std::string& wanted) {
-    std::ifstream file(MERIDIAN_GOLDEN_DIR "/structs_format4.txt");
-    for (std::string line; std::getline(file, line);) {
-      std::string name;
-      std::string hex;
-      std::istringstream(line) >> name >> hex;
-      if (name == wanted) return hex;
-    }
-    return "";
-  }
-
-  static void ExpectBytes(const std::string& name, ByteView bytes) {
-    std::string hex;
-    for (const char byte : bytes) {
-      hex += HexDigitsOf(static_cast<std::uint8_t>(byte)).substr(kHexDigitsOfWord - 2);
-    }
-    EXPECT_TRUE(hex == GoldenHex(name)) << "found " << name << ' ' << hex;
-  }
-
-  template <class Struct>
-  static void ExpectStruct(const std::string& name, const Struct& example) {
-    const Bytes bytes = Encode(example);
-    ExpectBytes(name, bytes);
-    const Result<Struct> decoded = Decode<Struct>(bytes);
-    EXPECT_TRUE(decoded && Encode(*decoded) == bytes) << name;
-  }
+  Format4BytesTest() : GoldenStructsTest("structs_format4.txt") {}
 
   const ProcessId process_ = NodeProcess({2}, {3});
   const crdt::PartitionKey partition_{{4}, {5}};

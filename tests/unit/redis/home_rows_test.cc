@@ -16,6 +16,15 @@ class HomeRowsTest : public HomeFixture {
     return hex;
   }
 
+  static std::string GoldenRows(const std::string& name) {
+    std::ifstream file(MERIDIAN_SOURCE_DIR "/tests/golden/" + name);
+    std::string golden;
+    for (std::string line; std::getline(file, line);) {
+      if (!line.starts_with('#')) golden += line + '\n';
+    }
+    return golden;
+  }
+
   // Returns a line for each row that has a value, with its stored key and that value.
   std::string StoredRows() const {
     std::string lines;
@@ -39,12 +48,19 @@ TEST_F(HomeRowsTest, AreAsTheyEverWere) {
       "end\" 0");
   Say("DEL gone");
   Say("RPUSH short a b\r\nLPOP short");
-  std::ifstream file(MERIDIAN_SOURCE_DIR "/tests/golden/home_rows.txt");
-  std::string golden;
-  for (std::string line; std::getline(file, line);) {
-    if (!line.starts_with('#')) golden += line + '\n';
-  }
-  EXPECT_TRUE(StoredRows() == golden) << StoredRows();
+  EXPECT_TRUE(StoredRows() == GoldenRows("home_rows.txt")) << StoredRows();
+}
+
+TEST_F(HomeRowsTest, OfLargeValuesAndTheEmptyKeyAreThoseOfFormat5) {
+  const Bytes large(9000, 'v');
+  SayWords({"SET", "string", large});
+  SayWords({"RPUSH", "list", large});
+  SayWords({"SET", "", "v"});
+  std::string rows = StoredRows();
+  const std::string hex = HexOfRow(large);
+  for (std::size_t at = rows.find(hex); at != std::string::npos; at = rows.find(hex))
+    rows.replace(at, hex.size(), "(large)");
+  EXPECT_EQ(rows, GoldenRows("home_rows_format5.txt"));
 }
 
 }  // namespace

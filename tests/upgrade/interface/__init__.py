@@ -2,6 +2,7 @@
 
     facts       what an observation is, and when one breaks an earlier one
     declared    reads the --help pages and the OpenAPI description
+    manual      tells which facts a release's manual shows
     probes      the requests and commands that are tried
     observer    runs a small system, and tries them
 

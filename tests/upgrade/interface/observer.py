@@ -17,9 +17,11 @@ from tests.harness.resp import Connection, RedisError
 from tests.harness.servers import redis_server
 from tests.harness.system import System
 from tests.upgrade.rolling import homes
+from tests.upgrade.rolling.releases import SETTINGS
 
 from . import declared, facts, probes
 from .facts import Facts
+from .manual import Manual
 from .probes import Probe
 
 PROCESSES = [*region_of("us-east", 18700, nodes=2), *region_of("eu-west", 18800, nodes=1)]
@@ -56,11 +58,13 @@ def _metric_statements(page: str) -> set[str]:
 
 
 class Observer:
-    def __init__(self, folder: Path, binaries: Path, recorded: Facts | None) -> None:
+    def __init__(self, folder: Path, binaries: Path, recorded: Facts | None,
+                 manual: Manual | None) -> None:
         self.found: Facts = {}
         self.system = System(folder, PROCESSES)
         self._binaries = binaries
         self._recorded = recorded
+        self._manual = manual
         self._patience = SETTLING_SECONDS
         self._names = {"$redis": f"redis://{HOST}:{REDIS_PORT}", "$longest-key": "k" * 1024,
                        "$largest-value": "v" * (1 << 20)}
@@ -68,7 +72,9 @@ class Observer:
     def run(self) -> None:
         for program in declared.PROGRAMS:
             self.found |= declared.flags(self._binaries, program)
-        self._start(has_home=probes.HOMES in (self._recorded or self.found))
+        if self._manual:
+            self.found = self._manual.declared(self.found)
+        self._start()
         self.found |= declared.routes(self._request("GET /openapi.yaml")[2])
         for probe in (*probes.ROUTES, *probes.COMMANDS, *probes.REDIS):
             self._observe("try", probe)
@@ -78,18 +84,18 @@ class Observer:
                 source.text(command)
             for probe in probes.TRANSFERS:
                 self._observe("try", probe)
-        for probe in (*probes.SINCE_04, *probes.VIEWS):
+        for probe in (*probes.SINCE_04, *probes.SINCE_05, *probes.VIEWS):
             self._observe("try", probe)
         self.system.stop(*self.system.processes.keys() - {NODE, GATEWAY})
         for probe in probes.OUTAGE:
             self._observe("in an outage, try", probe)
 
-    def _start(self, has_home: bool) -> None:
+    def _start(self) -> None:
         """The topology leaves out what it may, so that the defaults apply."""
         system = self.system
-        home = HOME if has_home else {}
+        parts = HOME | ({"settings": list(SETTINGS)} if self._manual else {})
         first, self._names["$next.yaml"] = (
-            topology_text("interface", epoch, PROCESSES, namespaces, **home).replace(", }", "}")
+            topology_text("interface", epoch, PROCESSES, namespaces, **parts).replace(", }", "}")
             for epoch, namespaces in ((1, NAMESPACES), (2, NAMESPACES | {"added": "policy: lww"})))
         self._names["$no-partitions.yaml"] = self._names["$next.yaml"].replace("partitions: 16", "")
         for name, text in {**FILES, "topology.yaml": first,
@@ -108,13 +114,10 @@ class Observer:
                        or shown["in_force"] == shown["newest"], f"{name} to take its format")
         for name in (NODE, "eu-west-1"):
             wait_until(lambda: system.page(name, "/ready/region"), f"the region of {name}")
-        if has_home:
-            homes.await_standbys(system, self._binaries, "queues")
+        homes.await_standbys(system, self._binaries, "queues")
 
     def _is_offered(self, probe: Probe) -> bool:
         words = probe.text.removeprefix("gateway ").split()
-        if probe.needs and probe.needs not in self.found:
-            return False
         if words[0].isupper():
             return declared.has_path(self.found, words[1])
         return words[0] == "redis" or declared.has_command(self.found, words)
@@ -143,7 +146,11 @@ class Observer:
             self._patience = 2  # The system has had its time.
         require(is_settled or self._recorded is not None,
                 f"{subject}: it does not settle at {probe.settles_at}: {sorted(seen)}")
-        self.found[subject] = seen
+        self._note(subject, seen)
+
+    def _note(self, subject: str, statements: set[str]) -> None:
+        manual = self._manual
+        self.found[subject] = manual.answered(subject, statements) if manual else statements
 
     def _make_traffic(self) -> None:
         """Requests go to the nodes in turn, so each node gets both writes and reads.
@@ -209,15 +216,18 @@ class Observer:
 
     def _observe_redis_commands(self) -> None:
         node = self.system.endpoint(NODE)
-        self.found["redis commands"] = {f"has {command[0]}" for command in node.redis("COMMAND")}
-        self.found["redis INFO"] = {
-            f"has {field}" for field in re.findall(r"^(\w+):", node.redis("INFO"), re.M)}
+        self._note("redis commands", {f"has {command[0]}" for command in node.redis("COMMAND")})
+        self._note("redis INFO",
+                   {f"has {field}" for field in re.findall(r"^(\w+):", node.redis("INFO"), re.M)})
 
 
-def observe(binaries: Path, recorded: Facts | None = None) -> Facts:
-    """Given a record, it waits for the recorded facts to show, as far as probes can be repeated."""
+def observe(binaries: Path, recorded: Facts | None = None, manual: Manual | None = None) -> Facts:
+    """Given a record, it waits for the recorded facts to show, as far as probes can be repeated.
+
+    Given the manual of an earlier release, it tries and returns only what that shows.
+    """
     with tempfile.TemporaryDirectory(prefix="meridian-interface-") as folder:
-        observer = Observer(Path(folder), binaries, recorded)
+        observer = Observer(Path(folder), binaries, recorded, manual)
         try:
             observer.run()
         finally:

@@ -7,7 +7,7 @@ It is one of these:
     [gateway] METHOD PATH [BODY] [| HEADER]...  the status, the headers, and the fields of the body
     redis COMMAND                               the reply
 
-A probe is left out for a release that does not declare its command, flags or route.
+A probe is left out for a release whose manual does not show its command, flags or route.
 """
 
 from typing import NamedTuple
@@ -19,8 +19,6 @@ class Probe(NamedTuple):
     settles_at: int | None = None
     # It shows a default. This is the pattern of the text that is recorded, in its first group.
     shows: str = ""
-    # It means something only to a release that declares this subject.
-    needs: str = ""
     # It reports on recent requests, so some are made before each attempt.
     needs_traffic: bool = False
 
@@ -103,17 +101,16 @@ COMMANDS = [
     Probe("meridian credentials show credentials/holder.keys", shows=r"\b(read|write|admin)\b")]
 
 # $redis is a Redis server with a key in each of the databases 0 and 1.
-TRANSFERS = [Probe(text, needs="meridian import --merge") for text in (
+TRANSFERS = once(
     "meridian import $redis", "meridian import $redis --merge", "redis GET in-0",
     "redis SELECT 1; GET in-1", "meridian import $redis --verify",
-    "meridian export $redis/5 --db 1", "meridian export $redis/0 --db 1")]
+    "meridian export $redis/5 --db 1", "meridian export $redis/0 --db 1")
 
 REDIS = once("redis SET text a", "redis INCR hits", "redis SELECT 1; GET text", "redis SELECT 2",
              "redis FLUSHDB", "redis CLUSTER INFO", "redis MERIDIAN.INCRBY hits 2 ID 0.once")
 
-# The system has the home `queues`, with the database 7, if the release declares this subject.
-HOMES = "meridian home"
-SINCE_04 = [probe._replace(needs=HOMES) for probe in (
+# The system has the home `queues`, with the database 7.
+SINCE_04 = [
     *once(*(f"redis {commands}" for commands in (
         "PFADD visitors a b; PFCOUNT visitors", "TYPE visitors", "SETBIT bits 9 1; BITCOUNT bits",
         "GEOADD places 13.361389 38.115556 Palermo; GEOHASH places Palermo",
@@ -140,7 +137,10 @@ SINCE_04 = [probe._replace(needs=HOMES) for probe in (
           "meridian backup partial --without-homes", "meridian restore sealed --check",
           "meridian restore sealed --encryption-key backup.key --check",
           "meridian restore sealed --encryption-key backup.key --home queues",
-          "meridian restore sealed --encryption-key backup.key --home queues --replace"))]
+          "meridian restore sealed --encryption-key backup.key --home queues --replace")]
+
+SINCE_05 = once("redis MERIDIAN.READS nearest; GET text", "redis SET '' a; GET ''",
+                "redis CONFIG GET maxmemory-policy")
 
 VIEWS = [
     *settled(200, *(f"{who}GET {path}" for who in ("", "gateway ") for path in (
