@@ -156,6 +156,80 @@ TEST_F(DamagedStoreTest, ATornLogIsDamageOnlyBeforeALaterOne) {
   EXPECT_THAT(Damage(), HasSubstr("a later log has records"));
 }
 
+// The store is opened once more, takes a last row, and is closed in order.
+class ClosedStoreTest : public DamagedStoreTest {
+ protected:
+  void SetUp() override {
+    DamagedStoreTest::SetUp();
+    const auto disk = Open();
+    for (const char* key : {"first", "second"})
+      ASSERT_TRUE(disk->Apply({{1}, {{Column::kData, key, Bytes(100, 'v')}}}));
+    ASSERT_TRUE(disk->Close());
+    log_ = directory_.Logs().back();
+  }
+
+  // Opens the store as release 0.5 does, which leaves the inventory where it is.
+  void OpenAndKeepInventory() {
+    const Bytes inventory = ReadFile(scratch_ / "CLOSED").value();
+    PutRows(10);
+    ASSERT_TRUE(WriteFile(scratch_ / "CLOSED", inventory));
+  }
+};
+
+TEST_F(ClosedStoreTest, AnyFileThatIsShorterOrMissingIsDamage) {
+  for (const std::string& path : {log_, Manifest(), table_, std::string(scratch_ / "CLOSED"),
+                                  std::string(scratch_ / "CURRENT")}) {
+    const Bytes whole = ReadFile(path).value();
+    // Some of these cuts lie exactly between two records.
+    for (std::size_t cut = 1; cut <= std::min<std::size_t>(whole.size(), 300); ++cut) {
+      std::filesystem::resize_file(path, whole.size() - cut);
+      ASSERT_THAT(Damage(), HasSubstr(path)) << cut;
+    }
+    if (!path.ends_with("CLOSED")) {
+      std::filesystem::remove(path);
+      EXPECT_THAT(Damage(), HasSubstr(path));
+    }
+    ASSERT_TRUE(WriteFile(path, whole));
+    EXPECT_EQ(Damage(), "");
+  }
+}
+
+TEST_F(ClosedStoreTest, ALogThatEndsInZerosIsDamage) {
+  const std::uint64_t size = std::filesystem::file_size(log_);
+  std::filesystem::resize_file(log_, size / 2);
+  std::filesystem::resize_file(log_, size);
+  EXPECT_THAT(Damage(), HasSubstr(log_));
+}
+
+TEST_F(ClosedStoreTest, ALostIdentityHidesNoDamage) {
+  std::filesystem::resize_file(scratch_ / "IDENTITY", 0);
+  std::filesystem::resize_file(log_, 0);
+  EXPECT_THAT(Damage(), HasSubstr(log_));
+}
+
+TEST_F(ClosedStoreTest, AfterTheNextStartALogMayBeTornAgain) {
+  OpenAndKeepInventory();
+  log_ = directory_.Logs().back();
+  std::filesystem::resize_file(log_, std::filesystem::file_size(log_) - 7);
+  EXPECT_EQ(Damage(), "");
+  EXPECT_EQ(InspectStore(directory_).torn.size(), 1U);
+}
+
+TEST_F(ClosedStoreTest, ItsInventorySaysNothingAboutAnotherStore) {
+  for (const std::string& name : FilesIn(directory_.path())) {
+    if (name != "CLOSED") std::filesystem::remove(scratch_ / name);
+  }
+  OpenAndKeepInventory();
+  EXPECT_EQ(Damage(), "");
+}
+
+TEST_F(ClosedStoreTest, AnInventoryKeepsItsEncoding) {
+  ASSERT_TRUE(WriteFile(scratch_ / "IDENTITY", "id"));
+  ASSERT_TRUE(WriteFile(scratch_ / "CURRENT", "MANIFEST-1\n"));
+  ASSERT_TRUE(WriteFile(scratch_ / "CLOSED", "\1\2id\13MANIFEST-1\n\1\10IDENTITY\5"));
+  EXPECT_THAT(Damage(), HasSubstr("IDENTITY has 2 bytes, and had 5"));
+}
+
 TEST_F(DamagedStoreTest, AMissingLogIsNoticed) {
   std::filesystem::remove(log_);
   EXPECT_THAT(Damage(), HasSubstr("log is missing"));

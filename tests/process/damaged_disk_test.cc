@@ -130,14 +130,15 @@ TEST_F(DamagedDiskTest, AllReplicasAreDamagedAtOnceAndNothingIsLost) {
   for (std::size_t node = 1; node <= 3; ++node) ExpectSalvagedWithoutAMiss(node);
   const auto kept = test::ContentsOfFiles(Store(1).DamagedStores().at(0));
   for (const auto& [name, content] : before) {
-    EXPECT_TRUE(name == "OWNER" || name == "LOCK" || kept.at(name) == content) << name;
+    EXPECT_TRUE(name == "OWNER" || name == "LOCK" || name == "CLOSED" || kept.at(name) == content)
+        << name;
   }
 }
 
 TEST_F(DamagedDiskTest, ASoleCopyStartsOnATornLogAndKeepsADamagedOneUntilItIsSalvaged) {
   ASSERT_NO_FATAL_FAILURE(Start(1));
   EXPECT_EQ(cluster_->Delete("us-east", "record%2F7").status / 100, 2);
-  Must("meridian dev down");
+  Must("meridian dev kill us-east-1 && meridian dev down");
   std::ofstream(Store(1).Logs().back(), std::ios::app)
       << "crc!\x01\x10\x01 torn" << Bytes(9000, '\0');
   ASSERT_TRUE(cluster_->Up());
@@ -162,6 +163,22 @@ TEST_F(DamagedDiskTest, ASoleCopyStartsOnATornLogAndKeepsADamagedOneUntilItIsSal
   EXPECT_THAT(FoundAt(1), testing::AllOf(testing::Gt(kRecords - 60), testing::Lt(kRecords - 1)));
   EXPECT_EQ(cluster_->Get("us-east", "record%2F7").status, 404);
   EXPECT_EQ(cluster_->Put("us-east", "milk", "2").status, 200);
+}
+
+TEST_F(DamagedDiskTest, ASoleCopyRefusesALogThatWasCutShortAfterACleanStop) {
+  ASSERT_NO_FATAL_FAILURE(Start(1));
+  Must("meridian dev down");
+  const std::string log = Store(1).Logs().back();
+  std::filesystem::resize_file(log, std::filesystem::file_size(log) - 7);
+  const auto before = test::ContentsOfFiles(Store(1).path());
+  const std::string refusal = Refusal("us-east-1");
+  EXPECT_THAT(refusal, HasSubstr("when the node stopped"));
+  EXPECT_TRUE(before == test::ContentsOfFiles(Store(1).path()));
+
+  const std::size_t command = refusal.find("run `") + 5;
+  Must(refusal.substr(command, refusal.find('`', command) - command));
+  ASSERT_TRUE(cluster_->Up());
+  EXPECT_EQ(FoundAt(1), kRecords) << "only the checkpoint of the stop was cut";
 }
 
 TEST_F(DamagedDiskTest, LargeValuesGoToBlobFilesFromFormat4OnAndAreSalvagedFromThere) {

@@ -13,6 +13,7 @@
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_versions.h"
 #include "io/rocksdb/storage_watch.h"
+#include "io/rocksdb/store_inventory.h"
 #include "io/rocksdb/table_files.h"
 
 namespace meridian::io {
@@ -76,6 +77,7 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
   const rocksdb::Status status = OpenDatabase(storage->db_, database, options.path,
                                               ColumnFamilies(options), &storage->families_);
   if (!status.ok()) return OpenFailed(options.path, status);
+  (void)RemoveInventory(StoreDirectory(options.path));  // The new MANIFEST has outdated it anyway.
   storage->compactor_ = std::make_unique<ManualCompactor>(
       *storage->db_, std::span(storage->families_).first(kColumnCount),
       [watch = storage->watch_] { return watch->has_failed(); });
@@ -314,6 +316,8 @@ Result<Done> RocksdbStorage::Close() {
   db_.reset();
   if (!synced) return synced;
   if (!status.ok()) return Failed("closing", status);
+  // A full disk may have no room for it. The next start then judges the store as after a crash.
+  (void)WriteInventory(StoreDirectory(path_));
   return Done{};
 }
 

@@ -111,7 +111,8 @@ class RocksdbStorage final : public Storage {
   // Adds the state of caches, memtables and compactions. Call this on the machine's thread.
   void Describe(api::Report& report) const;
 
-  // Syncs and lets go of the directory. Nothing else may be called afterwards.
+  // Syncs, lets go of the directory, and notes the sizes of its files (store_inventory.h). Nothing
+  // else may be called afterwards.
   Result<Done> Close();
 
   Result<std::optional<Bytes>> Get(Column column, ByteView key) const override;

@@ -6,6 +6,7 @@
 #include "io/process/files.h"
 #include "io/rocksdb/damage_status.h"
 #include "io/rocksdb/record_log.h"
+#include "io/rocksdb/store_inventory.h"
 
 namespace meridian::io {
 namespace {
@@ -54,6 +55,8 @@ std::string DamageOfFamilies(const StoreDirectory& directory) {
 }
 
 StoreInspection InspectStore(const StoreDirectory& directory) {
+  const InventoryCheck inventory = CheckInventory(directory);
+  if (!inventory.damage.empty()) return {inventory.damage, {}};
   if (!WasUsed(directory) && !FileExists(directory.OwnerPath())) return {};
   StoreInspection found;
   // Without CURRENT and without rows, it was emptied on purpose.
@@ -69,7 +72,8 @@ StoreInspection InspectStore(const StoreDirectory& directory) {
       continue;
     }
     const LogReading reading = ReadRecordLog(*log, [](ByteView) {});
-    if (reading.state == LogState::kDamaged) {
+    if (reading.state == LogState::kDamaged ||
+        (reading.state == LogState::kTorn && inventory.was_closed)) {
       found.damage = DamageAt(path, reading);
     } else if (reading.intact_bytes != 0 && !found.torn.empty()) {
       found.damage = found.torn.front().path + " is cut short, and a later log has records";

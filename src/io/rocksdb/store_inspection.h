@@ -3,6 +3,7 @@
 //     a wrong length in a log or the MANIFEST   it would drop the records that follow
 //     no CURRENT                                it would begin a new store, and delete the tables
 //     no log at all, a column family missing    it would go on without their rows
+//     a file that changed after a clean stop    it would take a shorter log for the work of a crash
 //
 // Nothing is changed, and tables are not read. Requires the directory's lock.
 
