@@ -19,9 +19,15 @@ namespace {
 constexpr std::int64_t kIncrementMax = std::int64_t{1} << 53;  // what JSON has exactly everywhere
 constexpr std::size_t kElementOverhead = 3;  // what FieldElement puts around a name
 
-std::optional<ClientAnswer> KeySizeObjection(const topology::Limits& limits, const Bytes& key) {
-  if (key.size() <= limits.key_bytes) return std::nullopt;
-  return Refused(Status::kTooLarge, KeyTooLarge(key.size(), limits.key_bytes));
+std::optional<ClientAnswer> KeySizeObjection(std::size_t allowed, const Bytes& key) {
+  if (key.size() <= allowed) return std::nullopt;
+  return Refused(Status::kTooLarge, KeyTooLarge(key.size(), allowed));
+}
+
+// Each command of a transaction is judged by itself.
+bool StoresNewData(const KeyCommand& command) {
+  if (const auto* const write_if = WriteIn<WriteIf>(command)) return write_if->value.has_value();
+  return WriteIn<Put>(command) != nullptr || WriteIn<Increment>(command) != nullptr;
 }
 
 std::size_t ValueBytesOf(const KeyCommand& command) {
@@ -295,13 +301,15 @@ std::optional<ClientAnswer> BudgetObjection(const CommandLimits& limits,
 
 std::optional<ClientAnswer> SizeObjection(const topology::Limits& limits,
                                           const KeyCommand& command) {
-  if (auto objection = KeySizeObjection(limits, OnKeyOf(command).key)) return objection;
+  const std::size_t allowed = StoresNewData(command) ? limits.key_bytes : kLargestKeyBytes;
+  if (auto objection = KeySizeObjection(allowed, OnKeyOf(command).key)) return objection;
   const std::size_t name_bytes = OnKeyOf(command).element.size();
-  if (name_bytes > limits.key_bytes + kElementOverhead) {
-    return Refused(Status::kTooLarge,
-                   OverLimit("the name of the member or field is too long; at most " +
-                                 std::to_string(limits.key_bytes) + " bytes are allowed",
-                             "see limits.key_bytes in the topology"));
+  if (name_bytes > allowed + kElementOverhead) {
+    return Refused(
+        Status::kTooLarge,
+        OverLimit("the name of the member or field is too long; at most " +
+                      std::to_string(allowed) + " bytes are allowed",
+                  allowed < kLargestKeyBytes ? "see limits.key_bytes in the topology" : ""));
   }
   const std::size_t bytes = ValueBytesOf(command);
   if (bytes <= limits.value_bytes) return std::nullopt;
@@ -317,7 +325,7 @@ std::optional<ClientAnswer> PageObjection(std::uint32_t limit) {
 std::optional<ClientAnswer> KeyObjection(const topology::Ring& ring, const std::string& space,
                                          const Bytes& key) {
   if (key.empty() && !ring.Supports(Capability::kLargeCommands)) return EmptyKeyObjection(key);
-  if (auto objection = KeySizeObjection(ring.topology().limits, key)) return objection;
+  if (auto objection = KeySizeObjection(kLargestKeyBytes, key)) return objection;
   return SpaceObjection(ring, space);
 }
 

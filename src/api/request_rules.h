@@ -21,7 +21,8 @@ std::size_t CarriedBytesOf(const KeyCommand& command);
 
 // Each says what is wrong, as the answer; nothing when all is well.
 //
-// With the sizes of key and value.
+// With the sizes of key and value. The topology's limits bind only what stores new data, because
+// they may have been lowered. Anything else may name a key of the largest size.
 std::optional<ClientAnswer> SizeObjection(const topology::Limits& limits,
                                           const KeyCommand& command);
 // With an empty key, which only Redis clients may use.

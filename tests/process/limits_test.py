@@ -57,6 +57,56 @@ class QuickTest(LimitsCase):
             self.patient("us-east-1")("SET", "page", self.value)
         self.assertIn("--memory", fetch(7101, "/kv/page", {"value": "v" * (9 << 20)}, "PUT")[1])
 
+    def test_what_is_stored_stays_in_reach_when_the_limits_are_lowered(self):
+        self.start_with_large_limits()
+        key, value = "k" * 2000, b"v" * (2 << 20)
+        clients = [self.patient("us-east-1", database) for database in (0, 2)]
+        for client in clients:
+            client.many([("SET", key, value), ("SET", f"{key}-flushed", 1), ("SADD", "set", key),
+                         ("SET", f"{{t}}{key}", 1), ("HSET", "hash", key, value)])
+        clients[0]("RPUSH", f"{key}-list", value)
+        for path in (f"/kv/{key}", f"/map/ada/{key}"):
+            self.assertEqual(fetch(7101, path, {"value": "v"}, "PUT")[0], 200)
+        self.lower_limits()
+        self.box.run("backup", "backup")
+        self.box.run("restore", "backup", "--check")
+
+        for client in clients:
+            for refused in (("SET", key, 1), ("APPEND", key, 1), ("HSET", f"{key}2", 1, 1),
+                            ("RENAME", f"{{t}}{key}", f"{{t}}{key}2")):
+                with self.assertRaisesRegex(OSError, r"limits\.(key|value)_bytes"):
+                    client(*refused)
+            self.assertIn(key.encode(), client("KEYS", "*").items)
+            self.assertEqual(client.many([("EXPIRE", key, 1000), ("SREM", "set", key)]), [1, 1])
+            self.assertEqual(client("HEXPIRE", "hash", 1000, "FIELDS", 1, key).items, (1,))
+            self.assertTrue(client("GET", key) == client("HGET", "hash", key) == value)
+            client("RENAME", f"{{t}}{key}", "{t}short")
+            self.assertEqual(client.many([("HDEL", "hash", key), ("DEL", key)]), [1, 1])
+        self.assertTrue(clients[0]("LPOP", f"{key}-list") == value)
+        for client in clients:
+            client("FLUSHDB")
+            self.assertEqual(client("KEYS", "*").items, ())
+
+        self.assertIn(key, fetch(7101, "/keys")[1])
+        self.assertIn(key, self.box.run("keys"))
+        self.assertEqual(self.box.run("get", key, "--raw"), "v")
+        self.assertEqual(fetch(7101, f"/kv/{key}", {"value": "w"}, "PUT")[0], 413)
+        self.box.run("del", key)
+        self.assertEqual([fetch(7101, f"/map/ada/{key}", None, method)[0]
+                          for method in ("GET", "DELETE", "GET")], [200, 200, 404])
+        self.assertNotIn(key, fetch(7101, "/keys")[1])
+
+    def start_with_large_limits(self):
+        self.settings = ("partitions: 16", LIMITS)
+        self.start_home([1], namespaces=[
+            "jobs: {id: 10, placement: queues, database: 0, allow_flush: true}",
+            "pages: {id: 11, placement: everywhere, policy: lww, database: 2, allow_flush: true}"])
+
+    def lower_limits(self):
+        lowered = self.box.topology.read_text().replace("epoch: 1", "").replace(LIMITS, "")
+        (self.folder / "lowered.yaml").write_text(lowered)
+        self.box.run("topology", "apply", "lowered.yaml", "--yes")
+
 
 class NightlyTest(LimitsCase):
     settings = ("partitions: 16", LIMITS)

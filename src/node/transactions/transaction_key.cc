@@ -86,8 +86,7 @@ std::optional<types::Item> TransactionKey::Find(Kind kind, ByteView name) {
     return types::Item::Of(value, types::AddsCounter(value) ? Count() : std::nullopt);
   }
   const Bytes element = crdt::ElementOfName(kind, name);
-  const bool may_be_too_long =
-      !crdt::HasFields(kind) && name.size() > run_.ring.topology().limits.key_bytes;
+  const bool may_be_too_long = !crdt::HasFields(kind) && name.size() > kLargestKeyBytes;
   if (may_be_too_long && !run_.Allows(api::Get{OnElement(element)})) return std::nullopt;
   types::EntryReader entry;
   const auto sum = tallies_.ScanOrSum(element, [&](ByteView own, const crdt::Row& row) {
@@ -156,8 +155,17 @@ std::uint64_t TransactionKey::Digest() {
 void TransactionKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) {
   api::KeyCommand request =
       api::Put{OnElement(types::ElementOf(kind, name)), Bytes(value), {}, ttl_ms};
-  if (!run_.Allows(request)) return;
   auto& put = std::get<api::Put>(std::get<api::WriteCommand>(request));
+  // A field gets a new TTL together with its value, which may exceed limits that were lowered.
+  const auto only_renews = [&] {
+    const std::optional<types::Item> held = crdt::HasValues(kind) ? Find(kind, name) : std::nullopt;
+    return held && held->text() == value;
+  };
+  const bool is_exempt = api::SizeObjection(run_.ring.topology().limits, request) && only_renews();
+  if (is_exempt ? !run_.Allows(api::Expire{OnElement(), ttl_ms, types::EndRule::kAlways, kind})
+                : !run_.Allows(request)) {
+    return;
+  }
   writes_.Put(put.element, std::move(put.value), types::DeadlineAfter(run_.now_ms(), ttl_ms));
 }
 

@@ -15,9 +15,19 @@ bool HomeUnitState::AdmitChange() {
   return !rows.IsSpoiled();
 }
 
+void HomeUnitState::AdmitSizes(std::size_t key_bytes, std::size_t value_bytes) {
+  if (is_owed) return;
+  const CommandLimits& limits = terms.limits;
+  if (key_bytes > limits.key_bytes) {
+    rows.Refuse(SlotRefusal::Cause::kInvalid, KeyTooLarge(key_bytes, limits.key_bytes));
+  } else if (value_bytes > limits.value_bytes) {
+    rows.Refuse(SlotRefusal::Cause::kInvalid, ValueTooLarge(value_bytes, limits.value_bytes));
+  }
+}
+
 HomeKey& HomeDatabase::Open(ByteView name) {
-  if (const std::size_t allowed = unit_.terms.limits.key_bytes; name.size() > allowed) {
-    unit_.rows.Refuse(SlotRefusal::Cause::kInvalid, KeyTooLarge(name.size(), allowed));
+  if (name.size() > kLargestKeyBytes) {
+    unit_.rows.Refuse(SlotRefusal::Cause::kInvalid, KeyTooLarge(name.size(), kLargestKeyBytes));
     name = {};
   }
   Afford(1);

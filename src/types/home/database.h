@@ -48,7 +48,7 @@ struct HomeUnitState {
   HomeRows& rows;
   const HomeTerms& terms;
   bool may_write = false;
-  bool may_grow = true;
+  bool is_owed = false;      // It puts popped elements back, whatever the limits and the disk are.
   bool has_changed = false;  // A key was changed.
   HomeEffects effects{};
   std::vector<HomeKey*> changed_keys{};  // These have something to notify, in the order of changes.
@@ -56,6 +56,8 @@ struct HomeUnitState {
 
   // Returns whether a change may follow. It refuses the unit if that is read-only.
   bool AdmitChange();
+  // Refuses the unit if new data of these sizes exceeds the topology's limits.
+  void AdmitSizes(std::size_t key_bytes, std::size_t value_bytes);
 };
 
 class HomeDatabase final : public PageStore {

@@ -164,13 +164,15 @@ bool HomeKey::Change(Watch watch) {
 }
 
 bool HomeKey::Grow(Kind kind, std::size_t value_bytes, Watch watch) {
-  const HomeTerms& terms = database_.unit().terms;
-  HomeRows& rows = database_.unit().rows;
-  if (value_bytes > terms.limits.value_bytes) {
-    rows.Refuse(SlotRefusal::Cause::kInvalid, ValueTooLarge(value_bytes, terms.limits.value_bytes));
-  }
-  if (!database_.unit().may_grow) rows.Refuse(SlotRefusal::Cause::kUnavailable, terms.why_no_room);
-  if (!rows.Afford(1) || !Change(watch)) return false;
+  database_.unit().AdmitSizes(name_.size(), value_bytes);
+  return Rewrite(kind, watch);
+}
+
+bool HomeKey::Rewrite(Kind kind, Watch watch) {
+  HomeUnitState& unit = database_.unit();
+  if (!unit.is_owed && !unit.terms.why_no_room.empty())
+    unit.rows.Refuse(SlotRefusal::Cause::kUnavailable, unit.terms.why_no_room);
+  if (!unit.rows.Afford(1) || !Change(watch)) return false;
   if (!Shows(kind)) {
     Reset();
     has_type_ = true;
@@ -240,6 +242,7 @@ void HomeKey::CopyFrom(HomeKey& other) {
 }
 
 void HomeKey::MoveFrom(HomeKey& other) {
+  database_.unit().AdmitSizes(name_.size(), 0);
   if (!other.Change()) return;
   if (&other.database_ != &database_) {
     CopyFrom(other);

@@ -117,6 +117,8 @@ class HomeKey final : public OpenKey, private RankedNames {
   KeyChange TakeChange();
 
  private:
+  // This is Grow for what is stored already, which limits that were lowered do not bind.
+  bool Rewrite(Kind kind, Watch watch = Watch::kSees);
   // How the control row counts the key's row.
   enum class Stored : std::uint8_t { kNone, kFlushed, kKey, kTimedKey };
   struct Record;

@@ -203,7 +203,11 @@ void HomeKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms
   const Bytes* before = Shows(kind) ? entries_.Find(stored_name) : nullptr;
   if (before != nullptr && *before == stored && !crdt::HasValues(kind) && !IsStale(name, stored))
     return;
-  if (!Grow(kind, std::max(name.size(), value.size()))) return;
+  // A field gets a new TTL together with its value.
+  const auto held =
+      before != nullptr && crdt::HasValues(kind) ? ItemOf(name, *before) : std::nullopt;
+  const bool only_renews = held && held->text() == value;
+  if (only_renews ? !Rewrite(kind) : !Grow(kind, std::max(name.size(), value.size()))) return;
   const ByteView own_name = Behind(stored_name, kNameHashBytes);
   if (const auto old = before == nullptr ? std::nullopt : IndexNameOf(own_name, *before)) {
     index_.Remove(*old);

@@ -101,8 +101,7 @@ void HomeSlot::Block(Blocking blocking) {
 void HomeSlot::Begin(UnitTerms terms) {
   unit_terms_ = terms;
   rows_.SetIndispensable(terms.is_owed);
-  unit_.emplace(
-      HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed || terms_.why_no_room.empty()});
+  unit_.emplace(HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed});
   blocking_.reset();
   owed_.clear();
 }

@@ -97,8 +97,20 @@ TEST_F(RequestRulesTest, EachQuorumGoesWithoutANumber) {
   EXPECT_EQ(StatusOfObjection(), Status::kBadRequest) << "one copy here is no quorum here";
 }
 
+TEST_F(RequestRulesTest, TheLimitsOfTheTopologyBindOnlyNewData) {
+  put.key = Bytes(kLargestKeyBytes, 'k');
+  EXPECT_FALSE(Objection(ring, Get{put}));
+  EXPECT_FALSE(Objection(ring, Delete{put}));
+  EXPECT_FALSE(KeyObjection(ring, "default", put.key));
+  const OnKey field{"default", "key", {}, FieldElement(put.key)};
+  EXPECT_FALSE(Objection(ring, Get{field}));
+  EXPECT_FALSE(Objection(ring, Delete{field}));
+  EXPECT_EQ(Objection(ring, Put{field, "v"})->status, Status::kTooLarge);
+  EXPECT_EQ(Objection(ring, Increment{field, 1})->status, Status::kTooLarge);
+}
+
 TEST_F(RequestRulesTest, ReadsAndDeletesHaveTheSameRules) {
-  put.key = Bytes(9, 'k');
+  put.key = Bytes(kLargestKeyBytes + 1, 'k');
   EXPECT_EQ(Objection(ring, Get{put})->status, Status::kTooLarge);
   EXPECT_EQ(Objection(ring, Delete{put})->status, Status::kTooLarge);
   EXPECT_FALSE(Objection(ring, Get{{"default", "key", {.level = Level::kEachQuorum}}}));

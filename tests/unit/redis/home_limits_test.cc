@@ -51,7 +51,7 @@ TEST_F(HomeLimitsTest, OneCommandRemovesMoreThanItMayReadAndAllOfItIsSwept) {
 
 TEST_F(HomeLimitsTest, ADeleteThatIsRolledBackLeavesItsKeyForTheNextCommand) {
   Say("SET a 1");
-  EXPECT_THAT(Say("EVAL \"redis.call('del', 'a') redis.call('get', ('k'):rep(2000))\" 0\r\nGET a"),
+  EXPECT_THAT(Say("EVAL \"redis.call('del', 'a') redis.call('incr', ('k'):rep(2000))\" 0\r\nGET a"),
               testing::EndsWith(Text("1")));
 }
 
@@ -61,7 +61,7 @@ TEST_F(HomeLimitsTest, EachRefusalAtALimitIsReportedOnceAndNoOtherErrorIs) {
   for (const char* const database : {"SELECT 0", "SELECT 2"}) {
     Say(database);
     SayWords({"SET", "a", large_ + "more"});
-    Say("MULTI\r\nSET {a} 1\r\nGET {a}" + Bytes(2000, 'k') + "\r\nEXEC\r\nSET a x\r\nINCR a");
+    Say("MULTI\r\nSET {a} 1\r\nINCR {a}" + Bytes(2000, 'k') + "\r\nEXEC\r\nSET a x\r\nINCR a");
     Say("EVAL \"local s = ('x'):rep(2^22) return {s, s, s, s}\" 0");
     EXPECT_THAT(std::exchange(reported, {}),
                 testing::ElementsAre(HasSubstr("limits.value_bytes"), HasSubstr("limits.key_bytes"),
