@@ -4,6 +4,7 @@
 #include <map>
 
 #include "local/messages/view_messages.h"
+#include "wan/shipping/remote_region.h"
 
 namespace meridian::wan {
 
@@ -76,7 +77,7 @@ std::optional<NodeId> CutRelay::ReceiverOf(RegionId region, const crdt::Partitio
 void CutRelay::OnRegionFill(RegionId region, RegionFillRequest fill) {
   const auto* const placement = ring_.topology().FindPlacement(fill.request.key.placement);
   if (placement == nullptr || !placement->IsSharedWith(region)) return;
-  if (ring_.topology().LinkBetween(ring_.self().region, region).paused) return;
+  if (IsPausedTowards(ring_, region)) return;
   Tell(fill.to,
        local::Pack(local::FillElsewhere{NodeProcess(region, fill.from), std::move(fill.request)}));
 }

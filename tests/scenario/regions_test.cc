@@ -14,10 +14,11 @@ constexpr int kKeysThere = 40;
 
 class RegionsTest : public FourthRegion {
  protected:
-  void RemoveThird() {
+  void RemoveThird(Epoch epoch = {2}) {
     topology::Topology two = s.topology();
-    two.epoch = {2};
+    two.epoch = epoch;
     two.regions[2].state = topology::RegionState::kRemoved;
+    two.links.clear();
     for (topology::Placement& placement : two.placements) placement.replicas.erase({3});
     const api::ClientAnswer applied = s.Apply(Scenario::Node(1, 1), two);
     ASSERT_EQ(applied.status, Status::kOk) << applied.message;
@@ -122,6 +123,25 @@ TEST_F(RegionsTest, WhatOnlyARemovedRegionHasIsBroughtInWhenAnOperatorSaysSo) {
   EXPECT_EQ(s.Ask(Scenario::Gateway(3), api::RescueRegion{}).status, Status::kOk);
   s.RunFor(seconds(10));
   EXPECT_EQ(s.Stored(Scenario::Node(1, 1), "only"), before);
+}
+
+// It keeps the topology that has the pause, and no later one can name its links.
+TEST_F(RegionsTest, ARegionThatWasRemovedDuringAPauseIsRescued) {
+  topology::Topology paused = s.topology();
+  paused.epoch = {2};
+  paused.links = {{{1}, {3}, 0, true}, {{2}, {3}, 0, true}};
+  ASSERT_EQ(s.Apply(Scenario::Node(1, 1), paused).status, Status::kOk);
+  s.RunFor(seconds(5));
+  ASSERT_EQ(s.Put(Scenario::Node(3, 2), "only", "in 3").status, Status::kOk);
+  RemoveThird({3});
+  s.RunFor(seconds(10));
+  EXPECT_EQ(s.Get(Scenario::Node(1, 1), "only").status, Status::kNotFound) << "nobody said so yet";
+
+  EXPECT_EQ(s.Ask(Scenario::Gateway(3), api::RescueRegion{}).status, Status::kOk);
+  s.RunFor(seconds(30));
+  EXPECT_THAT(s.Get(Scenario::Node(1, 1), "only").values, ElementsAre("in 3"));
+  EXPECT_THAT(s.Get(Scenario::Node(2, 1), "only").values, ElementsAre("in 3"));
+  EXPECT_THAT(s.Status(Scenario::Gateway(3)), HasSubstr(R"("missing":0)"));
 }
 
 // The nodes of region 1 were being changed; that can be taken back, but a region has been told that

@@ -401,6 +401,10 @@ void RemoteRegion::Pace(Instant since, std::size_t bytes) {
   fills_after_ = std::max(fills_after_, since) + std::chrono::duration_cast<Duration>(takes);
 }
 
+bool IsPausedTowards(const topology::Ring& ring, RegionId other) {
+  return ring.removed() == Epoch{} && ring.topology().LinkBetween(ring.self().region, other).paused;
+}
+
 void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
   pumped_at_ = now.monotonic;
   FollowFillSource(now);
@@ -414,7 +418,7 @@ void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
     read_deadline_ = kNever;
     look_ = true;
   }
-  is_paused_ = ring_.topology().LinkBetween(ring_.self().region, id_).paused;
+  is_paused_ = IsPausedTowards(ring_, id_);
   if (is_paused_) return outbox_.WithdrawAll();
   if (look_ && read_id_ == 0 && outbox_.knows_held_dots() && view_.ready()) LookForMissing(now);
   SendRows(now, links);

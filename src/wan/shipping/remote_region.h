@@ -26,6 +26,10 @@
 
 namespace meridian::wan {
 
+// Returns whether this region holds its rows back from that one. A removed region keeps its last
+// topology for ever, so nothing could end a pause there, and it heeds none.
+bool IsPausedTowards(const topology::Ring& ring, RegionId other);
+
 // What the other region is not known to hold of the mutations of this one, as of the last beat. All
 // three are of the same mutations: either all are zero or none is.
 struct Backlog {
