@@ -154,6 +154,10 @@ bool Forwarder::FollowRing(RequestMap::iterator at) {
 void Forwarder::Try(Moment now, RequestMap::iterator at) {
   if (!FollowRing(at)) return;
   auto& [id, request] = *at;
+  if (request.bound_to && !request.is_once && !request.is_bound_at(now.monotonic)) {
+    request.bound_to.reset();
+    request.may_have_acted = true;
+  }
   const std::vector<NodeId> candidates = CandidatesFor(now, request);
   if (candidates.empty()) {
     return Refuse(at, api::Status::kUnavailable,
@@ -172,7 +176,7 @@ void Forwarder::Try(Moment now, RequestMap::iterator at) {
   request.tried.push_back(*next);
   if (*next == Self()) return End(at, std::nullopt);
   request.at = ring_.Process(*next);
-  EndTryAt(now.monotonic + request.share, id, request);
+  EndTryAt(request.bound_to ? request.bound_until : now.monotonic + request.share, id, request);
   Send(now, id, request);
 }
 
@@ -185,9 +189,12 @@ bool Forwarder::MayWriteTo(Instant now, ProcessId sequencer) {
   return peers_[sequencer].clock.IsFresh(now) && !choice_.IsQuiet(now, {sequencer.number});
 }
 
+// All messages to a bound node name the same end. If one of them is refused as late, none can run.
 Bytes Forwarder::Encoded(Request& request, const Peer& peer, Instant ends) {
-  api::OnKeyOf(request.command).options.begin_by_us =
-      request.writes() ? PeerClock::Told(peer.clock.AtLeast(ends)) : 0;
+  if (!request.bound_to) {
+    api::OnKeyOf(request.command).options.begin_by_us =
+        request.writes() ? PeerClock::Told(peer.clock.AtLeast(ends)) : 0;
+  }
   return api::EncodeKeyCommand(request.command);
 }
 
@@ -335,7 +342,9 @@ void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forward
   const bool succeeded = IsSuccess(forwarded.answer);
   if (request.at != from || !request.sent) {  // an earlier try
     if (!succeeded) return;
-    if (!request.writes() || !request.may_act()) return End(at, std::move(forwarded.answer));
+    const bool may_run_elsewhere =
+        request.may_act() || (request.bound_to && request.bound_to != NodeId{from.number});
+    if (!request.writes() || !may_run_elsewhere) return End(at, std::move(forwarded.answer));
     request.answer = std::move(forwarded.answer);
     return;
   }
@@ -383,10 +392,13 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
         request.sent && request.incarnation != 0 && request.incarnation != refused.incarnation;
     request.may_have_acted |= has_restarted;
     if (has_restarted && request.is_once) return RefuseForRestart(at);
-    if (request.sent && request.writes() && request.is_once) {
+    if (has_restarted) {
+      request.bound_to.reset();
+    } else if (request.sent && request.writes() && !request.bound_to) {
       request.bound_to = NodeId{from.number};
+      request.bound_until = request.is_once ? request.deadline : request.ends;
     }
-    if (request.answer) return End(at, std::move(request.answer));
+    if (request.answer && !request.bound_to) return End(at, std::move(request.answer));
     request.tried.pop_back();
     request.at = {};
     return EndTryAt(now.monotonic + kOtherViewAgain, at->first, request);
@@ -421,7 +433,7 @@ void Forwarder::Tick(Moment now) {
     Request& request = at->second;
     if (now.monotonic < request.ends) {
       if (now.monotonic >= request.look_at) LookAtSilence(now, at);
-    } else if (request.answer) {
+    } else if (request.answer && !request.is_bound_at(now.monotonic)) {
       End(at, std::move(request.answer));
     } else if (now.monotonic < request.deadline) {
       Try(now, at);

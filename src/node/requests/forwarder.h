@@ -125,8 +125,10 @@ class Forwarder {
 
     std::vector<NodeId> tried;
     // This node has refused it for its view, but could still run a duplicate of that message. Only
-    // it can tell duplicates, so the command goes nowhere else until it has answered.
+    // it can tell duplicates, so a write goes nowhere else until it has answered. One that may be
+    // done twice also moves on at `bound_until`, when the duplicates have expired.
     std::optional<NodeId> bound_to;
+    Instant bound_until;
     bool may_have_acted = false;  // one of those before the present try
     std::optional<Bytes> answer;  // of an earlier try that succeeded
 
@@ -141,6 +143,7 @@ class Forwarder {
     bool writes() const { return api::CanChangeData(command) && !api::HasHomeTicket(command); }
     bool may_act() const { return at != ProcessId{} && sent; }
     bool may_have_run() const { return may_have_acted || may_act() || bound_to; }
+    bool is_bound_at(Instant now) const { return bound_to && now < bound_until; }
   };
   using RequestMap = std::map<std::uint64_t, Request>;
   struct Member {

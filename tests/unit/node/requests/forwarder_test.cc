@@ -146,6 +146,52 @@ TEST_F(ForwarderTest, ACommandThatRunsOnceIsNotSentToTheSuccessorOfTheNodeThatIt
   EXPECT_TRUE(Ended().value().maybe);
 }
 
+TEST_F(ForwarderTest, APutStaysWithTheNodeThatRefusedItForItsViewUntilThatHasAnswered) {
+  StartPut();
+  const auto [first, forward] = Sends().at(0);
+  forwarder.OnRefused(At(1s), first, {5, 77, 77});
+  liveness.Set({first.number}, local::PeerState::kDown);
+  forwarder.Tick(At(1020ms));
+  const auto [again, repeated] = Sends(At(1020ms)).at(0);
+  EXPECT_EQ(again, first) << "a copy of the message may run there";
+  EXPECT_EQ(BeginByOf(repeated), BeginByOf(forward));
+  Answer(At(1030ms), first, api::Status::kBadRequest);
+  EXPECT_FALSE(Ended().value().maybe) << "that node runs no further copy";
+}
+
+TEST_F(ForwarderTest, APutThatLeavesTheNodeThatRefusedItForItsViewMayHaveRunThere) {
+  StartPut();
+  const ProcessId first = Sends().at(0).first;
+  forwarder.OnRefused(At(1s), first, {5, 77, 77});
+  liveness.Set({first.number}, local::PeerState::kDown);
+  forwarder.Tick(At(2020ms));
+  const ProcessId second = Sends(At(2020ms)).at(0).first;
+  EXPECT_NE(second, first) << "every copy of the message has expired";
+  Answer(At(2030ms), second, api::Status::kBadRequest);
+  EXPECT_TRUE(Ended().value().maybe);
+}
+
+TEST_F(ForwarderTest, APutIsDoneIfACopyOfARefusedMessageHasRun) {
+  StartPut();
+  const ProcessId first = Sends().at(0).first;
+  forwarder.OnRefused(At(1s), first, {5, 77, 77});
+  Answer(At(1005ms), first, api::Status::kOk);
+  EXPECT_EQ(Ended().value().status, api::Status::kOk);
+}
+
+TEST_F(ForwarderTest, AnEarlierSuccessIsNotToldWhileACopyOfARefusedPutMayStillRun) {
+  StartPut();
+  const ProcessId first = Sends().at(0).first;
+  forwarder.Tick(At(2020ms));
+  const ProcessId second = Sends(At(2020ms)).at(0).first;
+  forwarder.OnRefused(At(2030ms), second, {5, 77, 77});
+  Answer(At(2035ms), first, api::Status::kOk);
+  forwarder.Tick(At(2050ms));
+  EXPECT_FALSE(Ended());
+  forwarder.Tick(At(3050ms));
+  EXPECT_EQ(Ended().value().status, api::Status::kOk);
+}
+
 TEST_F(ForwarderTest, AReadMayBeDoneAtAnyTime) {
   Start(api::Get{TheirKey()});
   EXPECT_EQ(BeginByOf(Sends().at(0).second), 0U);
