@@ -62,6 +62,18 @@ std::size_t BytesOfWords(const std::vector<Bytes>& words) {
   return bytes;
 }
 
+// The limits may have been lowered, and a word may name what was stored before. That is a key, or
+// in a home also a member or element of any size. The store judges such words if they are written.
+bool HasTooLargeWord(const Call& call, const RespParser::Command& parsed) {
+  const RedisCommand* const command = call.command;
+  const bool has_keys = command != nullptr && !command->Has(kPublishes) &&
+                        (command->use == Use::kReads || command->use == Use::kWrites);
+  if (has_keys && (call.database.is_home || parsed.longest_word_bytes <= kLargestKeyBytes))
+    return false;
+  return call.around->limits &&
+         parsed.longest_word_bytes > RespLimits::Of(call.around->limits()).word_bytes_max;
+}
+
 std::string WhyTooLarge(const RespParser::Command& parsed, const CommandLimits& limits,
                         const RespLimits& of_parser) {
   if (parsed.longest_word_bytes > limits.value_bytes)
@@ -87,7 +99,12 @@ void Conversation::Receive(Moment now, ByteView bytes, bool is_continued) {
   if (!bytes.empty()) parser_.Append(bytes);
   why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();
-  if (around_.limits) limits_ = RespLimits::Of(around_.limits());
+  if (around_.limits) {
+    CommandLimits limits = around_.limits();
+    limits_ = RespLimits::Of(limits);
+    limits.value_bytes = kLargestValueBytes;
+    limits_.word_bytes_max = RespLimits::Of(limits).word_bytes_max;
+  }
   RenewGrant();
   for (bool reads = is_continued; reads;) reads = ReadCommand(now);
   if (!is_continued || !MayRead()) GoOn(now);
@@ -237,7 +254,7 @@ bool Conversation::RefuseWrite(Call& call) {
 }
 
 std::string Conversation::ObjectionTo(const Call& call, const RespParser::Command& parsed) const {
-  if (parsed.is_too_large)
+  if (parsed.is_too_large || HasTooLargeWord(call, parsed))
     return "ERR " + WhyTooLarge(parsed, around_.Limits(), limits_) + "; nothing was done";
   if (std::string why = ObjectionToWords(call.command, call.words); !why.empty()) return why;
   if (IsStranger() && !call.command->Has(kBeforeAuth)) return "NOAUTH Authentication required.";

@@ -160,7 +160,7 @@ TEST(HttpServerTest, AChunkedBodyThatGrowsTooLargeIsRefused) {
 TEST(HttpServerTest, AHeaderThatIsTooLargeIsRefused) {
   FakeNode node;
   RawClient client(node.port());
-  client.Send(Get("/kv/" + std::string(40'000, 'k')));
+  client.Send(Get("/kv/" + std::string(120'000, 'k')));
   const RawReply reply = client.Read();
   EXPECT_EQ(reply.status, 413);
   EXPECT_NE(reply.body.find("too_large"), std::string::npos);

@@ -96,6 +96,21 @@ class QuickTest(LimitsCase):
                           for method in ("GET", "DELETE", "GET")], [200, 200, 404])
         self.assertNotIn(key, fetch(7101, "/keys")[1])
 
+    def test_the_longest_names_stay_in_reach_when_the_limits_are_lowered(self):
+        self.start_with_large_limits()
+        client, member = self.patient("us-east-1"), b"m" * (2 << 20)
+        client.many([("SADD", "set", member), ("RPUSH", "list", member)])
+        path = "/kv/" + "%2F" * 16384
+        self.assertEqual(fetch(7101, path, {"value": "v"}, "PUT")[0], 200)
+        self.lower_limits()
+        for refused in (("SADD", "other", member), ("PUBLISH", "channel", member)):
+            with self.assertRaisesRegex(OSError, "limits.value_bytes"):
+                client(*refused)
+        self.assertEqual(client.many([("SISMEMBER", "set", member), ("SREM", "set", member),
+                                      ("LREM", "list", 0, member)]), [1, 1, 1])
+        self.assertEqual([fetch(7101, path, None, method)[0]
+                          for method in ("GET", "DELETE", "GET")], [200, 200, 404])
+
     def start_with_large_limits(self):
         self.settings = ("partitions: 16", LIMITS)
         self.start_home([1], namespaces=[

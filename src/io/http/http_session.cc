@@ -34,11 +34,10 @@ CommandLimits LimitsOfServer(const HttpShared& shared) {
                               : CommandLimits{.value_bytes = shared.options.value_bytes_max};
 }
 
-// A target may name a key and a field, with three characters for each byte.
+// A target may name a key and a field, with three characters for each byte. They may have been
+// stored under the largest limit.
 std::size_t HeaderMax(const HttpShared& shared) {
-  const std::size_t key_bytes = LimitsOfServer(shared).key_bytes;
-  return shared.options.header_bytes_max +
-         6 * (key_bytes - std::min(key_bytes, CommandLimits().key_bytes));
+  return shared.options.header_bytes_max + 6 * (kLargestKeyBytes - CommandLimits().key_bytes);
 }
 
 // JSON with base64 takes 4/3 of the value, and some names.
