@@ -1,7 +1,6 @@
 #include "wiring/security.h"
 
 #include <utility>
-#include "io/process/console_log.h"
 
 namespace meridian::apps {
 
@@ -31,8 +30,8 @@ void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
          "Redis clients may give one instead of a token, and get the role write")
       ->type_name("SOURCE")
       ->envname("MERIDIAN_REDIS_PASSWORD_FROM");
-  app.add_flag("--redis-password-strict", options.is_redis_password_strict,
-               "Refuse a password that begins with #, ; or //, like a comment")
+  app.add_flag("--redis-password-strict")
+      ->description("Has no effect: a password that looks like a comment is always refused")
       ->envname("MERIDIAN_REDIS_PASSWORD_STRICT");
   app.add_option_function<std::string>(
          "--redis-tls",
@@ -84,13 +83,6 @@ Result<Security> Security::Of(const KeyOptions& options, const std::string& syst
     auto passwords = io::Passwords::Load(*options.redis_password_source);
     if (!passwords)
       return Fail(passwords.error().code, "--redis-password-from: " + passwords.error().message);
-    if (passwords->may_have_comment()) {
-      const std::string doubt =
-          "--redis-password-from: a line begins with #, ; or //. Each line is a password, so "
-          "remove any comments";
-      if (options.is_redis_password_strict) return Fail(ErrorCode::kInvalidArgument, doubt);
-      io::ConsoleLog(process).Write(Severity::kWarning, doubt);
-    }
     security.redis_passwords = std::move(*passwords);
   }
   return security;

@@ -24,7 +24,6 @@ struct KeyOptions {
   std::string secret;
   std::vector<std::string> trusted;
   std::optional<std::string> redis_password_source;
-  bool is_redis_password_strict = false;
   bool is_redis_tls_optional = false;
 };
 

@@ -35,11 +35,9 @@ class PasswordsTest(SandboxTest):
         node = "meridiand --topology topology.yaml --name us-east-1 --data other"
         self.assertIn("requires --credentials", self.shell(node, 2))
         self.shell("echo '#production' >> passwords")
-        self.assertIn("remove any comments", self.shell(
-            f"{node} --credentials home/credentials/us-east-1.keys --redis-password-strict", 2))
-        self.shell("meridian dev restart us-east-1")
-        self.shell("grep -r 'remove any comments' home/logs")
-        self.connect(7131, ADMIN)("AUTH", "#production")
+        for flag in ("", "--redis-password-strict"):
+            self.says(f"{node} --credentials home/credentials/us-east-1.keys {flag}", 2,
+                      "remove the comments")
         self.shell("chmod 644 passwords")
         self.assertIn("open to every user",
                       self.shell(f"{node} --credentials home/credentials/us-east-1.keys", 2))

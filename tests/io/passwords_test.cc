@@ -7,20 +7,22 @@ namespace {
 
 TEST(PasswordsTest, EachLineIsAPasswordHoweverTheFileWasSaved) {
   for (const char* text :
-       {"old one\n#née", "old one\n\n#née\n", "\xEF\xBB\xBFold one\r\n#née\r\n"}) {
+       {"old one\nné#e", "old one\n\nné#e\n", "\xEF\xBB\xBFold one\r\nné#e\r\n"}) {
     const Result<Passwords> passwords = Passwords::Parse(text);
     ASSERT_TRUE(passwords) << text;
     EXPECT_TRUE(passwords->Contains("old one"));
-    EXPECT_TRUE(passwords->Contains("#née"));
+    EXPECT_TRUE(passwords->Contains("né#e"));
     for (const char* wrong : {"", "old", "old one\r", "Old one", "old one!", text})
       EXPECT_FALSE(passwords->Contains(wrong)) << wrong;
   }
 }
 
-TEST(PasswordsTest, WhatLooksLikeACommentIsNoticed) {
-  for (const char* text : {"#production\nhidden", "hidden\n; old", "\xEF\xBB\xBF// new\nhidden"})
-    EXPECT_TRUE(Passwords::Parse(text)->may_have_comment()) << text;
-  EXPECT_FALSE(Passwords::Parse("/hid#den;")->may_have_comment());
+TEST(PasswordsTest, WhatLooksLikeACommentIsRefused) {
+  for (const char* text :
+       {"#production\nhidden", "hidden\n; old", "\xEF\xBB\xBF// new\nhidden", "hidden\n-- old",
+        "/* new */\nhidden", "<!-- new -->", "hidden\n\xEF\xBB\xBF#new", " #new", "\t#new"})
+    EXPECT_FALSE(Passwords::Parse(text)) << text;
+  EXPECT_TRUE(Passwords::Parse("/hid#den;\n--hidden"));
 }
 
 TEST(PasswordsTest, MistakesAreRefusedWithoutQuotingThePassword) {
@@ -32,6 +34,7 @@ TEST(PasswordsTest, MistakesAreRefusedWithoutQuotingThePassword) {
       {Passwords::Parse(std::string(4097, 'x')), "more than 4096 bytes"},
       {Passwords::Load("hidden"), "file:PATH or env:NAME"},
       {Passwords::Load("env:MERIDIAN_ABSENT"), "MERIDIAN_ABSENT is not set"},
+      {Passwords::Load("env:hidden"), "is not set"},
       {Passwords::Load("file:/absent"), "cannot read /absent"}};
   for (const auto& [passwords, complaint] : cases) {
     ASSERT_FALSE(passwords) << complaint;

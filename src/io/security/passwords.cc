@@ -20,6 +20,16 @@ bool ConsumePrefix(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
+bool LooksLikeComment(std::string_view line) {
+  static constexpr std::string_view kMarks[] = {"#", ";", "//", "/*", "<!--", "-- "};
+  return std::ranges::any_of(kMarks, [&](std::string_view mark) { return line.starts_with(mark); });
+}
+
+// Any other text behind "env:" may be the password, which a shell has put in place of the name.
+bool IsUsualVariableName(std::string_view name) {
+  return name.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_") == std::string_view::npos;
+}
+
 }  // namespace
 
 Result<Passwords> Passwords::Load(const std::string& source) {
@@ -33,8 +43,9 @@ Result<Passwords> Passwords::Load(const std::string& source) {
     return Fail(ErrorCode::kInvalidArgument, "give file:PATH or env:NAME, not the password itself");
   const std::string variable(name);
   const char* const text = std::getenv(variable.c_str());
-  if (text == nullptr) return Fail(ErrorCode::kInvalidArgument, variable + " is not set");
-  return Parse(text);
+  if (text != nullptr) return Parse(text);
+  return Fail(ErrorCode::kInvalidArgument,
+              (IsUsualVariableName(name) ? variable : "that variable") + " is not set");
 }
 
 Result<Passwords> Passwords::Parse(std::string_view text) {
@@ -42,9 +53,9 @@ Result<Passwords> Passwords::Parse(std::string_view text) {
     return Fail(ErrorCode::kInvalidArgument,
                 "the passwords have more than " + std::to_string(kPasswordTextBytesMax) + " bytes");
   }
-  text = WithoutByteOrderMark(text);
   Passwords passwords;
   while (!text.empty()) {
+    text = WithoutByteOrderMark(text);  // Files that were joined have one each.
     const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
     text.remove_prefix(std::min(text.size(), line.size() + 1));
     if (line.empty()) continue;
@@ -52,11 +63,12 @@ Result<Passwords> Passwords::Parse(std::string_view text) {
       return Fail(ErrorCode::kInvalidArgument, "a password has a control character, or is UTF-16");
     if (line.front() == ' ' || line.back() == ' ')
       return Fail(ErrorCode::kInvalidArgument, "a password begins or ends with a space");
-    // Otherwise a comment would be a password that nobody meant to set.
-    if (line == "#" || line.starts_with("# "))
-      return Fail(ErrorCode::kInvalidArgument, "each line is a password, so remove the comments");
-    if (line.starts_with('#') || line.starts_with(';') || line.starts_with("//"))
-      passwords.may_have_comment_ = true;
+    if (LooksLikeComment(line)) {
+      return Fail(
+          ErrorCode::kInvalidArgument,
+          "a line begins like a comment, with #, ;, //, /*, <!-- or \"-- \". Each line is a "
+          "password, so remove the comments, or choose another password");
+    }
     passwords.digests_.push_back(DigestOf(line));
   }
   if (passwords.empty()) return Fail(ErrorCode::kInvalidArgument, "the password is empty");

@@ -3,7 +3,8 @@
 //     auto passwords = Passwords::Load("file:/etc/meridian/redis.password");     or "env:NAME"
 //     if (passwords->Contains(offered)) ...
 //
-// Each line is a password, so that clients can change from an old one to a new one.
+// Each line is a password, so that clients can change from an old one to a new one. A line that
+// looks like a comment is refused, since it would be a password that nobody meant to set.
 
 #pragma once
 
@@ -25,8 +26,6 @@ class Passwords {
   // The time that this takes reveals nothing about the passwords. Any thread may call it.
   bool Contains(std::string_view offered) const;
   bool empty() const { return digests_.empty(); }
-  // Whether a password begins with #, ; or //, and so may have been meant as a comment.
-  bool may_have_comment() const { return may_have_comment_; }
 
  private:
   using Digest = std::array<unsigned char, 32>;
@@ -34,7 +33,6 @@ class Passwords {
   static Digest DigestOf(std::string_view password);
 
   std::vector<Digest> digests_;
-  bool may_have_comment_ = false;
 };
 
 }  // namespace meridian::io
