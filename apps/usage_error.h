@@ -9,8 +9,19 @@
 
 namespace meridian::apps {
 
-inline std::string UsageError(const CLI::App* /*app*/, const CLI::Error& error) {
-  return Printable(error.what()) + "\nRun with --help for more information.\n";
+// The value of an unknown option may be a password, as in Redis' --requirepass, and a server's
+// errors go to its log.
+inline std::string UnexpectedArguments(const CLI::App& app) {
+  std::string text = "The following arguments were not expected:";
+  for (const std::string& word : app.remaining())
+    text += ' ' + (word.starts_with("--") ? word.substr(0, word.find('=')) : "***");
+  return text;
+}
+
+inline std::string UsageError(const CLI::App* app, const CLI::Error& error) {
+  const bool has_extras = dynamic_cast<const CLI::ExtrasError*>(&error) != nullptr;
+  return Printable(has_extras ? UnexpectedArguments(*app) : error.what()) +
+         "\nRun with --help for more information.\n";
 }
 
 }  // namespace meridian::apps

@@ -7,6 +7,7 @@
 
 #include "base/printable.h"
 #include "cli/exit_codes.h"
+#include "cli/secret_masking.h"
 #include "cli/suggestion.h"
 #include "cli/text.h"
 #include "io/http/access_refusal.h"
@@ -79,21 +80,25 @@ std::string Explanation(const CLI::App& app, const CLI::ParseError& error) {
       unknown, [](const std::string& word) { return word.size() > 1 && word[0] == '-'; });
   if (option != unknown.end()) {
     const std::string meant = DidYouMean(SuggestOption(path, *option));
-    return "there is no option '" + Escaped(*option) + '\'' + (meant.empty() ? "." : meant) + see;
+    return "there is no option '" + Escaped(MaskSecrets(*option)) + '\'' +
+           (meant.empty() ? "." : meant) + see;
   }
   if (unknown.empty()) return Printable(error.what()) + '.' + see;
-  const std::string word = Escaped(unknown.front());
+  const std::string word = Escaped(MaskSecrets(unknown.front()));
   if (CommandsOf(*path.back()).empty()) return '\'' + word + "' is one argument too many." + see;
   const std::string meant = DidYouMean(SuggestCommand(path, unknown.front()));
   return "there is no command '" + word + '\'' + (meant.empty() ? "." + see : meant);
 }
 
 int RunCommandLine(CLI::App& app, int argc, char** argv, const int& exit_code) {
+  const std::vector<std::string> arguments = TakeArguments(argc, argv);
+  std::vector<const char*> words(arguments.size());
+  std::ranges::transform(arguments, words.begin(), [](const auto& word) { return word.c_str(); });
   const io::OutputFilter diagnostics(stderr);
   std::optional<io::OutputFilter> output;  // Data in a pipe or a file must stay exact.
   if (io::OutputTerminal()) output.emplace(stdout);
   try {
-    app.parse(argc, argv);
+    app.parse(argc, words.data());
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);
     const CLI::App* last = NamedCommands(app).back();

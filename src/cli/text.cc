@@ -8,6 +8,7 @@
 #include "base/printable.h"
 #include "cli/color.h"
 #include "cli/exit_codes.h"
+#include "cli/secret_masking.h"
 #include "io/process/output_filter.h"
 #include "io/process/this_process.h"
 
@@ -69,7 +70,7 @@ void Complain(const std::string& message) {
     text += Printable(rest.substr(0, end)) + "\n  ";
     rest.remove_prefix(end + 1);
   }
-  std::fputs((text + Printable(rest) + '\n').c_str(), stderr);
+  std::fputs(MaskSecrets(text + Printable(rest) + '\n', " \n").c_str(), stderr);
 }
 
 int ExitCodeOncePrinted(int code) {
