@@ -2,10 +2,12 @@
 
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "api/admin_event.h"
 #include "io/loop/driver.h"
 #include "local/admin/admin_log.h"
 #include "wiring/security.h"
@@ -15,14 +17,19 @@ namespace meridian::apps {
 // Call this after the machine has read its disk, and before the servers run.
 inline void EnforceRevocations(const local::AdminLog& log, Security& security, io::Driver& driver) {
   if (!security.credentials) return;
-  auto update = [&log, &security, known = std::size_t{0}]() mutable {
+  auto update = [&log, &security, known = std::optional<std::size_t>()]() mutable {
     if (std::exchange(known, log.revoked().size()) == log.revoked().size()) return;
-    std::set<std::string> ids;
+    std::set<std::string> ids(security.revoked_at_start.begin(), security.revoked_at_start.end());
     for (const auto& [id, value] : log.revoked()) ids.insert(ids.end(), id);
     security.credentials->SetRevoked(std::move(ids));
   };
   update();
   driver.AfterTurn(update);
+  // This process refuses these tokens even if it cannot store that. Its next start tries again.
+  for (const std::string& id : security.revoked_at_start) {
+    if (log.revoked().contains(id)) continue;
+    driver.Submit(api::EncodeAttributed({}, api::RevokeToken{id}), [](const Bytes&) {});
+  }
 }
 
 }  // namespace meridian::apps

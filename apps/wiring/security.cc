@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "api/token_id.h"
+
 namespace meridian::apps {
 
 void AddKeyOptions(CLI::App& app, KeyOptions& options) {
@@ -41,6 +43,13 @@ void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
       ->check(CLI::IsMember({"required", "optional"}))
       ->needs("--credentials")
       ->envname("MERIDIAN_REDIS_TLS");
+  app.add_option("--revoke-token", options.revoked_at_start,
+                 "Revoke the access token with this id before any client is served")
+      ->type_name("ID")
+      ->check([](const std::string& id) {
+        return api::IsTokenId(id) ? "" : "give an id from `meridian credentials show`";
+      })
+      ->needs("--credentials");
 }
 
 Result<api::Grant> Security::CheckRedisLogin(std::string_view password) const {
@@ -79,6 +88,7 @@ Result<Security> Security::Of(const KeyOptions& options, const std::string& syst
   security.credentials = std::move(*credentials);
   security.exposure.is_encrypted = true;
   security.is_redis_tls_optional = options.is_redis_tls_optional;
+  security.revoked_at_start = options.revoked_at_start;
   if (options.redis_password_source) {
     auto passwords = io::Passwords::Load(*options.redis_password_source);
     if (!passwords)

@@ -25,6 +25,7 @@ struct KeyOptions {
   std::vector<std::string> trusted;
   std::optional<std::string> redis_password_source;
   bool is_redis_tls_optional = false;
+  std::vector<std::string> revoked_at_start;
 };
 
 void AddKeyOptions(CLI::App& app, KeyOptions& options);
@@ -37,6 +38,7 @@ struct Security {
   io::Exposure exposure;
   io::Passwords redis_passwords;
   bool is_redis_tls_optional = false;
+  std::vector<std::string> revoked_at_start;  // These are ids of tokens.
 
   // Returns what a chosen password or an access token grants. It needs `credentials`.
   Result<api::Grant> CheckRedisLogin(std::string_view password) const;

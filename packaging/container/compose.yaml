@@ -25,7 +25,7 @@ x-server: &server
   volumes: ["credentials:/var/lib/meridian/credentials:ro"]
 
 services:
-  # Its first run prints a password, unless one is given.
+  # Its first run makes a password, unless one is given.
   credentials:
     <<: *container
     command: [credentials]

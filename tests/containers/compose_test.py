@@ -1,7 +1,6 @@
 """Runs the services of packaging/container/compose.yaml, as Compose itself reads them."""
 
 import json
-import re
 import signal
 import unittest
 from pathlib import Path
@@ -32,7 +31,7 @@ class ComposeTest(ContainerTest):
         return self.running[name]
 
     def up(self, *variables):
-        """Returns the passwords that were printed."""
+        """Returns the log of the service that makes the credentials."""
         self.project = json.loads(run("env", *variables, "docker-compose", "--file",
                                       ROOT / "packaging/container/compose.yaml",
                                       "config", "--format", "json"))
@@ -42,7 +41,7 @@ class ComposeTest(ContainerTest):
                    if "credentials" in service.get("depends_on", {})]
         for container in [self.start_service(name) for name in servers]:
             container.await_health()
-        return re.findall(r"(?m)^password: (\S+)$", first.logs())
+        return first.logs()
 
     def ask(self, node, *command, database=0):
         client = self.connect(node, self.authority, self.password)
@@ -50,8 +49,10 @@ class ComposeTest(ContainerTest):
         return client(*command)
 
     def test_three_regions_replicate_fail_over_and_keep_their_data(self):
-        [self.password] = self.up()
+        log = self.up()
         console = self.running["eu-west-1"]
+        self.password = console.execute("meridian-container", "password").strip()
+        self.assertNotIn(self.password, log)
         self.authority = console.execute("meridian-container", "ca")
         for number, node in enumerate(NODES):
             eventually(lambda: self.ask(node, "LLEN", "jobs") == number)
@@ -69,12 +70,13 @@ class ComposeTest(ContainerTest):
         for name, container in self.running.items():
             if not name.startswith("us-east"):
                 self.assertEqual(container.stop(), 0, name)
-        self.assertEqual(self.up(), [])
+        self.assertNotIn("password", self.up())
         jobs = eventually(lambda: self.ask("us-east-1", "LRANGE", "jobs", 0, -1))
         self.assertEqual([job.decode() for job in jobs.items], [*NODES, "later"])
 
     def test_a_given_password_opens_every_region(self):
-        self.assertEqual(self.up("MERIDIAN_PASSWORD=chosen", "MERIDIAN_REDIS_TLS=optional"), [])
+        self.assertNotRegex(self.up("MERIDIAN_PASSWORD=chosen", "MERIDIAN_REDIS_TLS=optional"),
+                            "password|chosen")
         self.authority, self.password = None, "chosen"
         for number, node in enumerate(NODES):
             eventually(lambda: self.ask(node, "LLEN", "jobs") == number)

@@ -61,6 +61,43 @@ class EntryPointTest(SandboxTest):
         self.restart(f"{EVENTS}=")
         self.assertEqual((self.events(), eventually(self.master)), (b"", b"localhost:16379"))
 
+    def logs_in(self, password: str) -> bool:
+        try:
+            self.connect(6379)("AUTH", password)
+        except OSError as error:
+            self.assertIn("WRONGPASS", str(error))
+            return False
+        return True
+
+    def test_the_generated_password_is_not_logged(self) -> None:
+        self.restart("-u MERIDIAN_PASSWORD")
+        token = self.shell("bash entry password").strip()
+        self.assertTrue(self.logs_in(token))
+        self.assertNotIn(token[-20:], (self.folder / "entry.log").read_text())
+        self.restart()
+        self.assertTrue(self.logs_in(token))
+
+    def test_a_given_password_revokes_the_token_that_an_earlier_release_logged(self) -> None:
+        self.restart("-u MERIDIAN_PASSWORD")
+        token = self.shell("bash entry password && rm volume/credentials/logged-token-id").strip()
+        self.restart("-u MERIDIAN_PASSWORD")
+        self.assertTrue(self.logs_in(token))
+        self.assertIn("Set MERIDIAN_PASSWORD", (self.folder / "entry.log").read_text())
+        self.restart()
+        self.assertEqual((self.logs_in(token), self.logs_in("word")), (False, True))
+        self.says("env -u MERIDIAN_PASSWORD bash entry", 2, "which every start needs")
+        self.shell("rm volume/credentials/password-is-given")
+        self.restart("-u MERIDIAN_PASSWORD")
+        self.assertFalse(self.logs_in(token))
+        self.assertTrue(self.logs_in(self.shell("bash entry password").strip()))
+
+    def test_a_token_that_a_user_has_called_app_is_not_revoked(self) -> None:
+        self.restart()
+        token = self.shell("rm volume/credentials/logged-token-id && meridian credentials token "
+                           "app --role write --dir volume/credentials").strip()
+        self.restart()
+        self.assertTrue(self.logs_in(token))
+
     def test_wrong_settings_are_refused(self) -> None:
         for setting, complaint in [(f"{EVENTS}=E/x", "takes letters"),
                                    (f"{EVENTS}=gx", "sends nothing"),

@@ -12,8 +12,8 @@ from tests.harness import ROOT
 from tests.harness.checks import eventually
 
 
-def passwords_in(container):
-    return re.findall(r"(?m)^password: (\S+)$", container.logs())
+def password_of(container):
+    return container.execute("meridian-container", "password").strip()
 
 
 def server_of(container):
@@ -34,7 +34,8 @@ class ImageTest(ContainerTest):
 
     def first_start(self):
         container = self.serve()
-        [password] = passwords_in(container)
+        password = password_of(container)
+        self.assertNotIn(password, container.logs())
         return container, container.execute("meridian-container", "ca"), password
 
     def test_the_archive_has_the_name_and_the_ports_of_the_manual(self):
@@ -63,8 +64,7 @@ class ImageTest(ContainerTest):
         self.assertEqual(container.stop(), 0)
         self.assertRegex(container.logs(), r"local-1: stopped\n$")
         container = self.serve()
-        self.assertEqual(passwords_in(container), [])
-        self.assertIn("if it is lost", container.logs())
+        self.assertEqual(password_of(container), password)
         self.connect("meridian", authority, password)("RPUSH", "list", "killed")
         container.stop(signal.SIGKILL)
         self.serve()
@@ -155,9 +155,8 @@ class ImageTest(ContainerTest):
         self.assertEqual(maker.wait(), 0, maker.logs())
         (keys / "authority.keys").unlink()
         container = self.serve(mounts=[(keys, f"{VOLUME}/credentials", "ro")], names=["localhost"])
-        self.assertEqual(passwords_in(container), [])
         client = self.connect("localhost", container.execute("meridian-container", "ca"),
-                              *passwords_in(maker))
+                              password_of(container))
         self.assertEqual(client("INCR", "n"), 1)
 
     def test_a_first_start_that_was_interrupted_is_completed(self):
@@ -182,7 +181,7 @@ class ImageTest(ContainerTest):
         refused = self.create()
         self.assertEqual(refused.wait(), 2)
         self.assertIn(f"user 999 cannot write to {VOLUME}", refused.logs())
-        self.assertEqual(len(passwords_in(self.serve(user="1234:1234"))), 1)
+        self.assertTrue(password_of(self.serve(user="1234:1234")))
 
     def test_memory_and_threads_follow_the_files_of_a_cgroup(self):
         cases = {
@@ -213,8 +212,8 @@ class ImageTest(ContainerTest):
         container = self.create()
         eventually(lambda: (self.volume("data") / "local-1").exists())
         self.assertIn(container.stop(), [0, 128 + signal.SIGTERM])
-        authority = self.serve().execute("meridian-container", "ca")
-        client = self.connect("meridian", authority, *passwords_in(container))
+        _, authority, password = self.first_start()
+        client = self.connect("meridian", authority, password)
         self.assertEqual(client("LPUSH", "list", 1), 1)
 
     def test_wrong_settings_are_refused(self):
