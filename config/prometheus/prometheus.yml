@@ -5,6 +5,16 @@
 # One line a process: its HTTP address as in the topology, its region and its name. The alerts and
 # the dashboards of config/grafana go by the labels `region` and `process` and by the names of the
 # two jobs. For another system replace these lines by those of its topology, and nothing else.
+#
+# An encrypted system needs a token, which should read no keys or values:
+#
+#     meridian credentials token prometheus --role monitor > prometheus.token
+#
+# Then add this to both jobs:
+#
+#     scheme: https
+#     tls_config: {ca_file: credentials/prometheus.keys}
+#     authorization: {credentials_file: prometheus.token}
 
 global:
   scrape_interval: 15s

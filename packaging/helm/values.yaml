@@ -33,6 +33,9 @@ zoneLabel: topology.kubernetes.io/zone
 credentialsSecret: ""
 # A secret that has admin.keys. With it, the deployment REGION-admin offers the command line.
 adminSecret: ""
+# A secret that has ca.crt, and in `token` an access token with the role monitor. With it, a PodMonitor
+# has the Prometheus Operator scrape the region; see docs/containers.md.
+monitorSecret: ""
 
 nodes:
   # Kubernetes does not let these two change. Without a class, the cluster's default is used.

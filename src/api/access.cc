@@ -17,7 +17,7 @@ struct Need {
 };
 
 Need Everybody() {
-  return {Role::kRead, nullptr, true};
+  return {Role::kMonitor, nullptr, true};
 }
 Need System(Role role) {
   return {role, nullptr, false};
@@ -29,15 +29,15 @@ Need NeedOf(const KeyCommand& command) {
 
 Need NeedOf(const AdminCommand& command) {
   return Visit(Overloaded{
-                   [](const GetStatus&) { return System(Role::kRead); },
-                   [](const GetMetrics&) { return System(Role::kRead); },
+                   [](const GetStatus&) { return System(Role::kMonitor); },
+                   [](const GetMetrics&) { return System(Role::kMonitor); },
                    [](const GetReadiness&) { return Everybody(); },
                    [](const GetCopy& get) {
                      return Need{Role::kRead, &get.space};
                    },
                    [](const BeginAudit&) { return System(Role::kAdmin); },
-                   [](const GetTopology&) { return System(Role::kRead); },
-                   [](const GetPartitionSizes&) { return System(Role::kRead); },
+                   [](const GetTopology&) { return System(Role::kMonitor); },
+                   [](const GetPartitionSizes&) { return System(Role::kMonitor); },
                    // By these two the client library finds its way.
                    [](const GetLayout&) { return Everybody(); },
                    [](const ApplyTopology&) { return System(Role::kAdmin); },
@@ -48,7 +48,7 @@ Need NeedOf(const AdminCommand& command) {
                    [](const GetRegionReadiness&) { return Everybody(); },
                    [](const GetRegionReadinessWithin&) { return Everybody(); },
                    [](const GetNodeReadiness&) { return Everybody(); },
-                   [](const GetEvidence&) { return System(Role::kRead); },
+                   [](const GetEvidence&) { return System(Role::kMonitor); },
                    [](const AdmitClients&) { return System(Role::kAdmin); },
                    [](const FinalizeUpgrade&) { return System(Role::kAdmin); },
                    [](const RescueRegion&) { return System(Role::kAdmin); },
@@ -56,10 +56,10 @@ Need NeedOf(const AdminCommand& command) {
                    [](const AnswerNotice&) { return System(Role::kAdmin); },
                    [](const SettlePops&) { return Need{.is_internal = true}; },
                    [](const OrderHome& m) {
-                     return System(m.order == HomeOrder::kReport ? Role::kRead : Role::kAdmin);
+                     return System(m.order == HomeOrder::kReport ? Role::kMonitor : Role::kAdmin);
                    },
                    [](const GetClusterMap&) { return Everybody(); },
-                   [](const PlanTopology&) { return System(Role::kRead); },
+                   [](const PlanTopology&) { return System(Role::kMonitor); },
                    [](const GetHotKeys&) { return System(Role::kRead); },
                    [](const ReadBackup&) { return System(Role::kAdmin); },
                    [](const RestoreBackup&) { return System(Role::kAdmin); },
@@ -75,6 +75,7 @@ Need NeedOf(const AdminCommand& command) {
                    [](const NoteRestore& note) {
                      return Need{Role::kAdmin, &note.space};
                    },
+                   // The error of a failed action may name a key.
                    [](const GetEvents&) { return System(Role::kRead); },
                    [](const GetRevocation&) { return System(Role::kRead); },
                    [](const RevokeToken& revoke) {
@@ -138,6 +139,7 @@ std::string JudgeMany(const Grant& grant, const ManyKeysCommand& command) {
 
 const char* NameOf(Role role) {
   switch (role) {
+    case Role::kMonitor: return "monitor";
     case Role::kRead: return "read";
     case Role::kWrite: return "write";
     case Role::kAdmin: return "admin";

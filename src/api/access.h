@@ -4,8 +4,9 @@
 //     ObjectionTo(grant, Get{{"carts", "x"}})   ""
 //     ObjectionTo(grant, ApplyTopology{})       "web" has the role write; this takes admin
 //
-// `read` sees values and figures, `write` changes values, `admin` changes the system. What is about
-// the whole system is for those only whose grant names no namespaces. Pure.
+// `monitor` sees figures, `read` also sees keys and values, `write` changes values, and `admin`
+// changes the system. What is about the whole system is for those only whose grant names no
+// namespaces. Pure.
 
 #pragma once
 
@@ -17,7 +18,7 @@
 
 namespace meridian::api {
 
-enum class Role : std::uint8_t { kRead, kWrite, kAdmin };
+enum class Role : std::uint8_t { kMonitor, kRead, kWrite, kAdmin };
 
 struct Grant {
   std::string holder;  // for logs

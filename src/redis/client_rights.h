@@ -16,6 +16,12 @@ namespace meridian::redis {
 inline constexpr ByteView kNeedsAdmin = "NOPERM this command needs a token with the role admin";
 inline constexpr ByteView kNeedsAdminOfAll =
     "NOPERM this command needs a token with the role admin for all namespaces";
+inline constexpr ByteView kNeedsReader = "NOPERM this command needs a token with the role read";
+
+// Whether its role is too low for keys, values and messages.
+inline bool SeesNoData(const Client& client) {
+  return client.grant && client.grant->role < api::Role::kRead;
+}
 
 inline bool IsAdmin(const Client& client, const Surroundings& around) {
   return !around.check || (client.grant && client.grant->role == api::Role::kAdmin);

@@ -1,6 +1,10 @@
 """Where passwords, tokens and data must not show, with real processes."""
 
+import http.client
+import json
+import re
 import socket
+import ssl
 import unittest
 from pathlib import Path
 
@@ -37,6 +41,60 @@ class SecretsTest(SandboxTest):
                      f"meridiand {server} --data other --requirepass hidden",
                      f"meridian-gateway {server} --password=hidden"]:
             self.assertNotRegex(self.shell(line, 2), f"hidden|{token[-20:]}")
+
+    def https(self, path, token):
+        context = ssl.create_default_context(cafile=self.folder / ADMIN)
+        link = http.client.HTTPSConnection("127.0.0.1", 7101, context=context, timeout=60)
+        self.addCleanup(link.close)
+        link.request("GET", path, None, {"Authorization": f"Bearer {token}"})
+        reply = link.getresponse()
+        return reply.status, reply.read().decode(errors="replace")
+
+    def test_a_monitor_reads_figures_but_no_keys_or_values(self):
+        self.sandbox(regions=2, options="--encrypted", has_home=True)
+        self.says("meridian credentials token some --role monitor -n cache", 2, "no --namespace")
+        monitor = self.shell("meridian credentials token prometheus --role monitor").strip()
+        admin = self.connect(7131, ADMIN)
+        root = self.shell("meridian credentials token root --role admin").strip()
+        admin("AUTH", root)
+        admin("CONFIG", "SET", "slowlog-log-slower-than", 0)
+        for database in (0, 2):
+            admin.many([("SELECT", database), *[("SET", "hidden-key", "hidden-value")] * 200])
+        self.shell("meridian put hidden-key hidden-value")
+        self.assertIn("hidden-value", self.https("/slow", root)[1])
+
+        offered = re.findall(r"(/\S*),", json.loads(self.https("/absent", root)[1])["message"])
+        paths = {re.sub(r"{\w+}", "hidden-key", path) for path in offered if "/at/" not in path}
+        self.assertLess({"/slow", "/hot", "/keys", "/kv/hidden-key", "/events"}, paths)
+        served = set()
+        for path in paths:
+            for way in ("", "/ns/cache", "/at/us-east-1", "/at/eu-west-gw-1"):
+                status, text = self.https(way + path, monitor)
+                if status == 200:
+                    self.assertNotIn("hidden-", text, way + path)
+                    served.add(path)
+        self.assertEqual(
+            {path for path in served if not path.startswith("/ready")},
+            {"/health", "/console", "/openapi.yaml", "/status", "/metrics", "/system", "/history",
+             "/topology", "/topology/sizes", "/region/evidence", "/region/writers"})
+
+        own = "--credentials home/credentials/prometheus.keys"
+        self.says(f"meridian status {own}", None, "eu-west-1")
+        self.says(f"meridian home status {own}", 0, "queues")
+        for command in ("get hidden-key", "keys", "hot", "events"):
+            self.says(f"meridian {command} {own}", None, "has the role monitor")
+
+        client = self.connect(7131, ADMIN)
+        client("AUTH", monitor)
+        self.assertIn(b"connected_clients", client("INFO"))
+        for database in (0, 2):
+            client("SELECT", database)
+            for line in ("GET hidden-key", "KEYS *", "SCAN 0", "RANDOMKEY", "SLOWLOG GET",
+                         "SUBSCRIBE news", "PSUBSCRIBE *", "SSUBSCRIBE news", "PUBSUB CHANNELS",
+                         "EVAL_RO return(redis.call('get',KEYS[1])) 1 hidden-key",
+                         "DEL hidden-key", "MONITOR"):
+                with self.subTest(line, database=database):
+                    self.assertRaisesRegex(OSError, "NOPERM", client, *line.split())
 
 
 if __name__ == "__main__":

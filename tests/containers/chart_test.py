@@ -74,6 +74,11 @@ class TemplateTest(unittest.TestCase):
             print(json.dumps(SYSTEM), file=values, flush=True)
             self.assertNotIn("sentinel", helm("template", "us-east", CHART, "-f", values.name))
 
+    def test_prometheus_gets_the_token_of_its_own_secret(self):
+        self.assertNotIn("PodMonitor", helm("template", "us-east", CHART, *EXAMPLE))
+        self.assertIn('{credentials: {name: "watch", key: token}}',
+                      helm("template", "us-east", CHART, *EXAMPLE, "--set", "monitorSecret=watch"))
+
     def test_mistakes_are_named(self):
         for setting, complaint in [
             ("image=", "set image"),

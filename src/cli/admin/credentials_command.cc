@@ -105,6 +105,10 @@ std::string OwnerOf(const CredentialsFolder& folder, const CredentialsOptions& o
 }
 
 int MakeToken(const CredentialsOptions& options) {
+  if (options.role == api::Role::kMonitor && !options.spaces.empty()) {
+    Complain("the role monitor is about the whole system, so it takes no --namespace");
+    return kExitUsage;
+  }
   const CredentialsFolder folder(options.folder);
   if (const std::string owner = OwnerOf(folder, options); !owner.empty()) {
     Complain(folder.FileOf(options.holder) + " belongs to " + owner + ": choose another name");
@@ -309,10 +313,13 @@ void AddTokenOptions(CLI::App& token, CredentialsOptions& options) {
         if (IsName(name) && name != "authority") return "";
         return "'" + name + "' is not a valid subject: use a-z, 0-9 and '-'";
       });
-  AddChoice<api::Role>(
-      token, "--role", options.role,
-      {{"read", api::Role::kRead}, {"write", api::Role::kWrite}, {"admin", api::Role::kAdmin}},
-      "read (default), write: change values; admin: change the system");
+  AddChoice<api::Role>(token, "--role", options.role,
+                       {{"monitor", api::Role::kMonitor},
+                        {"read", api::Role::kRead},
+                        {"write", api::Role::kWrite},
+                        {"admin", api::Role::kAdmin}},
+                       "monitor: status and metrics only; read (default), write: change values; "
+                       "admin: change the system");
   token.add_option("--namespace,-n", options.spaces, "Limit it to this namespace; may be repeated")
       ->check([](const std::string& name) -> std::string {
         return IsName(name) ? "" : "'" + name + "' is not a valid namespace name";

@@ -277,7 +277,6 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kFinalize: return api::Command(api::FinalizeUpgrade{});
     case Page::kMetrics: return api::Command(api::GetMetrics{});
     case Page::kHistory:
-    case Page::kSlow:
     case Page::kWriters:
     case Page::kSystem:  // takes what this takes
     case Page::kStatus: return api::Command(api::GetStatus{});
@@ -290,6 +289,7 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kRevocation:
       if (IsRead(request.method())) return api::Command(api::GetRevocation{std::move(path.key)});
       return api::Command(api::RevokeToken{std::move(path.key)});
+    case Page::kSlow:  // It names keys too, so it needs the same rights.
     case Page::kHot: return api::Command(api::GetHotKeys{});
     case Page::kPlan: return api::Command(api::PlanTopology{std::move(request.body())});
     case Page::kBackup: return ReadBackupCommand(request.body());

@@ -42,7 +42,8 @@ std::optional<TokenParts> Split(std::string_view token) {
 }
 
 std::optional<api::Role> RoleNamed(const json& name) {
-  for (const api::Role role : {api::Role::kRead, api::Role::kWrite, api::Role::kAdmin}) {
+  for (const api::Role role :
+       {api::Role::kMonitor, api::Role::kRead, api::Role::kWrite, api::Role::kAdmin}) {
     if (name == api::NameOf(role)) return role;
   }
   return std::nullopt;

@@ -45,6 +45,7 @@ void ReplyWithSlowCommand(Reply& reply, const SlowCommand& slow) {
 }
 
 void GetSlowCommands(Call& call) {
+  if (SeesNoData(*call.client)) return call.reply.Error(kNeedsReader);
   if (call.words.size() > 3) {
     return call.reply.Error("ERR unknown subcommand or wrong number of arguments for '" +
                             call.words[1] + "'. Try SLOWLOG HELP.");

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/codec.h"
+#include "redis/client_rights.h"
 #include "redis/command_description.h"
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
@@ -46,6 +47,10 @@ std::int64_t CountFor(const Call& call, Topic topic) {
 bool MaySubscribe(Call& call) {
   if (call.around->subscriptions == nullptr || call.client->subscriber == nullptr) {
     call.reply.Error(kNobodyListens);
+    return false;
+  }
+  if (SeesNoData(*call.client) && !call.around->is_sentinel) {
+    call.reply.Error(kNeedsReader);
     return false;
   }
   if (IsForSomeSpaces(*call.client) && !call.around->is_sentinel) {

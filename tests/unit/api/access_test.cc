@@ -31,6 +31,19 @@ TEST(AccessTest, ARoleMayWhatTheLowerOnesMay) {
   EXPECT_EQ(ObjectionTo(kAdmin, AdminCommand(ApplyTopology{})), "");
 }
 
+TEST(AccessTest, AMonitorSeesFiguresButNoKeys) {
+  const Grant monitor{.holder = "prometheus", .role = Role::kMonitor};
+  for (const Command& command : std::vector<Command>{GetStatus{}, GetMetrics{}, GetTopology{},
+                                                     GetLayout{}, GetReadiness{}}) {
+    EXPECT_EQ(ObjectionTo(monitor, command), "");
+  }
+  for (const Command& command : std::vector<Command>{
+           GetOf("carts"), BatchOf({GetOf("carts")}), ListKeys{.space = "carts"},
+           GetCopy{"carts", "key"}, GetHotKeys{}, GetComparison{}, GetEvents{}, Broadcast{}}) {
+    EXPECT_NE(ObjectionTo(monitor, command), "");
+  }
+}
+
 TEST(AccessTest, OtherNamespacesAreOutOfReach) {
   const std::string objection = ObjectionTo(kWriter, PutOf("orders"));
   EXPECT_NE(objection.find("shop"), std::string::npos) << "it says who";

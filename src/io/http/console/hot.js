@@ -31,6 +31,8 @@ function listOf(title, keys) {
 export async function hottest(model) {
   const nodes = model.regions.flatMap((region) => region.nodes).filter(({ status }) => status);
   const answers = await Promise.all(nodes.map(({ name }) => askAt(name, "/hot")));
+  const refusal = answers.find(({ status }) => status === 403);
+  if (refusal && !answers.some(({ status }) => status === 200)) throw new Error(refusal.body.message);
   const pages = answers.filter(({ status }) => status === 200).map(({ body }) => body);
   return [make("div", { class: "pair" }, listOf("Read", addUp(pages, "read")), listOf("Written", addUp(pages, "written")))];
 }
