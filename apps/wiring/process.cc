@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/beast/core/string.hpp>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
@@ -534,6 +535,13 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   };
   if (role_ == Role::kGateway) sampler_.SampleLagOf(serve);
   extras.cors = [this] { return served_view_.Get()->cors; };
+  extras.is_in_topology = [this, in_file = bind.host](std::string_view host) {
+    const auto is_named = [&](const io::Neighbour& process) {
+      return boost::beast::iequals(process.http.host, host);
+    };
+    const auto view = served_view_.Get();
+    return boost::beast::iequals(in_file, host) || std::ranges::any_of(view->map.processes, is_named);
+  };
   AddFacts(extras);
   extras.neighbours = Neighbours();
   if (outside_watch_) extras.why_cut_off = [this] { return outside_watch_->WhyCutOff(); };

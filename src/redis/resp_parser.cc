@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/http_request_line.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -139,8 +140,13 @@ bool RespParser::ReadStart() {
 }
 
 bool RespParser::ReadInline(ByteView line) {
+  static constexpr const char* kNoHttp = "this port speaks the Redis protocol, not HTTP";
+  if (IsHttpRequestLine(line)) return Refuse(kNoHttp);
+  if (IsTlsHandshake(line)) return Refuse("this port speaks no TLS");
   std::optional<std::vector<Bytes>> words = SplitWords(line);
   if (!words) return Refuse("unbalanced quotes in request");
+  if (!words->empty() && (IsWord(words->front(), "post") || IsWord(words->front(), "host:")))
+    return Refuse(kNoHttp);
   command_.words = std::move(*words);
   is_whole_ = !command_.words.empty();
   return true;

@@ -23,10 +23,6 @@ bool AllowsAll(const WebOrigins& allowed) {
   return std::ranges::find(allowed, "*") != allowed.end();
 }
 
-bool IsAllowed(std::string_view page, const WebOrigins& allowed) {
-  return AllowsAll(allowed) || std::ranges::find(allowed, page) != allowed.end();
-}
-
 // A plan is asked for with a POST, for the file is long; it changes nothing.
 bool OnlyReads(const HttpRequest& request) {
   const http::verb method = request.method();
@@ -48,12 +44,16 @@ HttpResponse WelcomePage() {
 
 }  // namespace
 
+bool IsAllowedOrigin(std::string_view page, const WebOrigins& allowed) {
+  return AllowsAll(allowed) || std::ranges::find(allowed, page) != allowed.end();
+}
+
 std::optional<HttpResponse> AnswerPage(const HttpRequest& request, const WebOrigins& allowed) {
   const std::string page(request[http::field::origin]);
   const bool asks = request.method() == http::verb::options &&
                     request.find(http::field::access_control_request_method) != request.end();
   if (!asks && OnlyReads(request)) return std::nullopt;
-  if (!IsAllowed(page, allowed)) {
+  if (!IsAllowedOrigin(page, allowed)) {
     return Forbidden("web pages of " + page +
                      " may not do this: to allow it, list that origin under \"cors\" in the "
                      "topology file");
@@ -78,7 +78,7 @@ void AllowReading(HttpResponse& response, std::string_view page, const WebOrigin
   if (!all && !others.ends_with("Origin")) {  // A response through /at/ has it already.
     response.set(http::field::vary, others.empty() ? "Origin" : others + ", Origin");
   }
-  if (page.empty() || !IsAllowed(page, allowed)) return;
+  if (page.empty() || !IsAllowedOrigin(page, allowed)) return;
   response.set(http::field::access_control_allow_origin, all ? "*" : std::string(page));
   response.set(http::field::access_control_expose_headers, kShownHeaders);
 }

@@ -9,6 +9,7 @@
 // once, and a POST of text/plain may well be a batch. So it is the 403 that keeps foreign pages
 // from writing. Also where a page seems to come from this very server: its name may have been
 // pointed here (DNS rebinding). Who sends no Origin is no web page, and is not concerned.
+// Without credentials, io/http/foreign_pages.h refuses reads as well.
 
 #pragma once
 
@@ -23,6 +24,8 @@ namespace meridian::io {
 
 // As the topology lists them: {"https://app.example.com"}; {"*"}: all.
 using WebOrigins = std::vector<std::string>;
+
+bool IsAllowedOrigin(std::string_view page, const WebOrigins& allowed);
 
 // For requests with an Origin: the response to one that goes no further. That is a browser's
 // question, or a write that the page may not do,

@@ -10,6 +10,7 @@
 #include "base/host_port.h"
 #include "io/history/history.h"
 #include "io/http/bearer.h"
+#include "io/http/foreign_pages.h"
 #include "io/http/unsupported_headers.h"
 #include "io/loop/clocks.h"
 #include "io/tcp/tcp.h"
@@ -123,6 +124,18 @@ bool HttpSession::RefuseBadToken() {
   keep_alive_ = false;
   Respond(UnauthorizedResponse(grant.error().message));
   return true;
+}
+
+// With credentials, a page can do nothing without a token.
+bool HttpSession::RefuseWebPage(const HttpRequest& request) {
+  const HttpExtras& extras = shared_->extras;
+  if (extras.security) return false;
+  const auto is_in_topology = [&extras](std::string_view host) {
+    return extras.is_in_topology && extras.is_in_topology(host);
+  };
+  auto refusal = RefuseForeignPage(request, {is_in_topology, [this] { return Cors(); }});
+  if (refusal) Respond(std::move(*refusal));
+  return refusal.has_value();
 }
 
 // Whether the request may go on to the machine.
@@ -262,6 +275,7 @@ void HttpSession::OnRequest(Code error) {
   const bool has_body = request.chunked() || !request.body().empty();
   if (grant_ && has_body && RefuseBadToken()) return;
 
+  if (RefuseWebPage(request)) return;
   if (request.target() == "/system") authorization_ = request[http::field::authorization];
   errand_ = TakeErrand(request);
   if (!page_.empty()) {

@@ -73,6 +73,7 @@ struct HttpExtras {
   std::function<std::string()> why_cut_off{};    // See io/http/outside_watch.h.
   std::function<std::string()> slow_commands{};  // This returns the JSON of /slow.
   std::function<CommandLimits()> limits{};       // If this is set, it replaces `value_bytes_max`.
+  std::function<bool(std::string_view host)> is_in_topology{};  // See io/http/foreign_pages.h.
 };
 
 class HttpSession;
@@ -153,6 +154,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   bool RefuseStranger(const HttpRequest& request);
   // The same for the token of the present request, which may be revoked while that takes its time.
   bool RefuseBadToken();
+  bool RefuseWebPage(const HttpRequest& request);
   bool RefuseUngranted(const Route& route);
   std::string Remote();
   void ReadHeader();

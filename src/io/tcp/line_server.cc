@@ -5,6 +5,8 @@
 #include <istream>
 #include <utility>
 
+#include "base/http_request_line.h"
+
 namespace meridian::io {
 
 namespace {
@@ -67,6 +69,10 @@ void LineServer::Reply(const std::shared_ptr<Session>& session) {
   std::string line;
   std::getline(input, line);
   if (!line.empty() && line.back() == '\r') line.pop_back();
+  if (IsHttpRequestLine(line) || IsTlsHandshake(line)) {
+    sessions_.erase(session);
+    return;
+  }
   session->reply.assign(1, ' ');  // being answered, should the answer be to stop
   session->reply = answer_(line);
   asio::async_write(

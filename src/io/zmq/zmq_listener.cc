@@ -22,6 +22,8 @@ Result<Done> ZmqListener::Bind(zmq::socket_t& socket) {
   try {
     acceptor.native_non_blocking(true);
     ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
+    // Without a domain, ZeroMQ takes any bytes for ZMTP 1.0, a web page's HTTP request included.
+    if (!exposure_.is_encrypted) socket.set(zmq::sockopt::zap_domain, "plaintext");
     socket.set(zmq::sockopt::use_fd, acceptor.native_handle());
     socket.bind("tcp://" + ToString(endpoint_));
     newest_ = acceptor.release();

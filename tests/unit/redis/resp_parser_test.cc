@@ -37,6 +37,14 @@ std::string ErrorOf(ByteView bytes, bool is_stranger = false) {
   return parser.error();
 }
 
+TEST(RespParserTest, NothingThatABrowserSendsIsACommand) {
+  for (const char* first : {"POST / HTTP/1.1", "GET /a?b HTTP/1.0", "SET /key HTTP/1.1", "post",
+                            "Host: pages.example", "\x16\x03\x01"}) {
+    EXPECT_NE(ErrorOf(Bytes(first) + "\r\nSET a 1\r\n"), "") << first;
+  }
+  EXPECT_EQ(CommandsIn("SET protocol HTTP/1.1\r\nSET line \"GET / HTTP/1.1\"\r\n", 7).size(), 2U);
+}
+
 TEST(RespParserTest, ReadsTheSameHoweverTheBytesAreCut) {
   const Bytes bytes =
       "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$4\r\n\r\n$1\r\n\r\nPING  \"a b\\x41\\n\" 'c\\'d'\n*0\r\n"
