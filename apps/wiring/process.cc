@@ -121,6 +121,18 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
   return databases;
 }
 
+// The ZeroMQ ports do not tell whom they have refused, and a node without its peers is of no use.
+void WarnOfUntrustedPeers(const topology::Ring& ring, const io::Exposure& exposure, Log& log) {
+  if (exposure.trusted.empty()) return;
+  for (const auto& [peer, at] : RingPeers(ring).endpoints) {
+    boost::system::error_code is_name;
+    io::AddressOf(at.host, is_name);
+    if (is_name || at.host == "localhost" || io::MayConnect(at.host, exposure)) continue;
+    log.Write(Severity::kError, ring.topology().NameOf(peer) + " is at " + at.host +
+                                    ", which is not in a --trusted-network, so it cannot connect");
+  }
+}
+
 bool Say(const std::string& what, const Error& error) {
   std::fprintf(stderr, "%s\n", Printable(what + ": " + error.message).c_str());
   return false;
@@ -168,6 +180,9 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
       zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
       signals_(loop_, SIGINT, SIGTERM),
       key_timer_(loop_) {
+  security_.exposure.refused = [this](const std::string& peer) {
+    refusals_.Tell("network", peer, "it is not in a --trusted-network");
+  };
   options.fatal = [this](const Error& error) {
     log_.Write(Severity::kError, "stopping: " + error.message);
     status_ = 1;
@@ -203,6 +218,7 @@ io::UnauthenticatedLimits Process::unauthenticated_limits() const {
 bool Process::OpenRing(const topology::Topology& file, const topology::Ring& ring,
                        const topology::Address& bind) {
   if (security_.credentials && !UseRingKeys(ring)) return false;
+  WarnOfUntrustedPeers(ring, security_.exposure, log_);
   ring_peers_ = std::make_unique<io::MovedPeers>(RingPeersIn(file, ring.self()));
   ring_peers_->SetInForce(RingPeers(ring));
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
@@ -540,7 +556,8 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
       return boost::beast::iequals(process.http.host, host);
     };
     const auto view = served_view_.Get();
-    return boost::beast::iequals(in_file, host) || std::ranges::any_of(view->map.processes, is_named);
+    return boost::beast::iequals(in_file, host) ||
+           std::ranges::any_of(view->map.processes, is_named);
   };
   AddFacts(extras);
   extras.neighbours = Neighbours();

@@ -15,9 +15,10 @@ void AddKeyOptions(CLI::App& app, KeyOptions& options) {
                  "Without credentials, on loopback: file with the secret that all regions share "
                  "(mode 600)")
       ->excludes(credentials);
-  app.add_option("--trusted-network", options.trusted,
-                 "Without credentials: allow plaintext in this network, such as 10.0.0.0/16. "
-                 "Anyone in it can read and change everything")
+  app.add_option(
+         "--trusted-network", options.trusted,
+         "Without credentials: allow plaintext in this network, such as 10.0.0.0/16. "
+         "Anyone in it can read and change everything, and connections from elsewhere are closed")
       ->check([](const std::string& text) {
         return io::IsNetwork(text) ? "" : "'" + text + "' is not a network, such as 10.0.0.0/16";
       })

@@ -7,9 +7,11 @@ import unittest
 
 from tests.harness import ROOT
 from tests.harness.case import SandboxTest
+from tests.harness.programs import isolate_network
 
 # The sample's node and gateway have these ports.
 HTTP, REDIS, SENTINEL, ZEROMQ, WAN = 7101, 7131, 7141, (7111, 7121, 7119), 7129
+GATEWAY_HTTP = 7109
 
 
 def all_until_closed(link):
@@ -58,6 +60,48 @@ class PlaintextTest(SandboxTest):
             self.assertEqual(self.status("/kv/card", headers), 200, headers)
         for path in ("/health", "/ready", "/ready/node", "/ready/region?max_lag=30", "/metrics"):
             self.assertEqual(self.status(path, {"Host": "balancer.example.com"}), 200, path)
+
+    def is_served(self, port, source):
+        """A ZeroMQ port greets first. The others wait for a request, unless they hang up."""
+        with socket.create_connection((source, port), 20, (source, 0)) as link:
+            with contextlib.suppress(ConnectionError):
+                if port not in ZEROMQ:
+                    link.sendall(b"PING\r\n\r\n")
+                return link.recv(1) != b""
+            return False
+
+    def test_only_peers_of_the_trusted_network_are_served(self):
+        if not isolate_network():
+            self.skipTest("no network namespace may be made")
+        peers = {"10.1.0.9": True, "127.0.0.1": True, "10.2.0.9": False}
+        self.shell("for at in 1.0.9 2.0.9 2.0.10; do ip address add 10.$at/32 dev lo; done && "
+                   "umask 077 && head -c 32 /dev/urandom > secret")
+        listeners = ["0.0.0.0"]
+        if not self.shell("for n in 1 2; do ip address add fd0$n::9 dev lo nodad; done", None):
+            listeners.append("::")
+        for listen in listeners:
+            if listen == "::":
+                peers |= {"fd01::9": True, "::1": True, "fd02::9": False}
+            self.box.topology.write_text(
+                self.sample().replace("host: 127.0.0.1,", f'host: 10.1.0.9, listen: "{listen}",'))
+            flags = ("--topology topology.yaml --trusted-network 10.1.0.0/16 "
+                     "--trusted-network fd01::/16")
+            servers = [
+                self.start(f"meridiand {flags} --name us-east-1 --secret secret "
+                           f"--data data-{len(peers)}", "node.log"),
+                self.start(f"meridian-gateway {flags} --name us-east-gw-1", "gateway.log")]
+            self.connect(HTTP)
+            self.connect(GATEWAY_HTTP)
+            for peer, is_trusted in peers.items():
+                for port in (HTTP, GATEWAY_HTTP, REDIS, SENTINEL, *ZEROMQ):
+                    self.assertEqual(self.is_served(port, peer), is_trusted, (listen, peer, port))
+            with socket.create_connection(("10.1.0.9", WAN), 20, ("10.2.0.10", 0)) as link:
+                self.assertEqual(all_until_closed(link), b"")
+            self.assertRegex(self.shell("cat gateway.log"), "10.2.0.10:.* not in a --trusted")
+            self.says("cat node.log", 0, "not in a --trusted-network")
+            for server in servers:
+                server.terminate()
+                server.wait()
 
 
 if __name__ == "__main__":

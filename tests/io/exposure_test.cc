@@ -23,13 +23,23 @@ TEST(ExposureTest, InClearOnlyThisMachineMayBeListenedTo) {
 
 TEST(ExposureTest, ATrustedNetworkHasToBeNamed) {
   const Exposure exposure{.trusted = {"10.1.0.0/16", "fd00::/8"}};
-  for (const char* const host : {"10.1.0.1", "10.1.255.255", "fd12::7"}) {
+  for (const char* const host : {"10.1.0.1", "10.1.255.255", "fd12::7", "0.0.0.0", "::"}) {
     EXPECT_TRUE(MayListen(host, exposure)) << host;
   }
-  for (const char* const host : {"10.2.0.1", "0.0.0.0", "fe80::1", "::"}) {
+  for (const char* const host : {"10.2.0.1", "fe80::1"}) {
     EXPECT_FALSE(MayListen(host, exposure)) << host;
   }
   EXPECT_TRUE(MayListen("10.1.0.1", {.trusted = {"10.1.0.1/32"}}));
+  EXPECT_FALSE(MayListen("::", {.trusted = {"0.0.0.0/0"}}));
+}
+
+TEST(ExposureTest, OnlyPeersOfATrustedNetworkMayConnect) {
+  const Exposure exposure{.trusted = {"10.1.0.0/16", "fd00::/8"}};
+  for (const char* const peer : {"10.1.0.1", "fd12::7", "127.0.0.1", "::1"})
+    EXPECT_TRUE(MayConnect(peer, exposure)) << peer;
+  for (const char* const peer : {"10.2.0.1", "fe80::1%eth0", ""})
+    EXPECT_FALSE(MayConnect(peer, exposure)) << peer;
+  EXPECT_TRUE(MayConnect("10.2.0.1", {.is_encrypted = true}));
 }
 
 TEST(ExposureTest, KnowsANetwork) {

@@ -35,12 +35,24 @@ void AcceptLoop::Stop() {
   pause_.cancel();
 }
 
+// Without a trusted network, a port in plaintext is on loopback.
+bool AcceptLoop::IsFromTrustedPeer(const tcp::socket& socket) const {
+  if (exposure_.is_encrypted || exposure_.trusted.empty()) return true;
+  error_code gone;
+  const tcp::endpoint remote = socket.remote_endpoint(gone);
+  if (gone) return false;
+  const std::string peer = UnmappedHost(remote.address().to_string());
+  if (MayConnect(peer, exposure_)) return true;
+  if (exposure_.refused) exposure_.refused(ToString(Endpoint{peer, remote.port()}));
+  return false;
+}
+
 void AcceptLoop::Accept() {
   acceptor_.async_accept(
       [this, self = shared_from_this()](const error_code& error, tcp::socket socket) {
         if (stopped_) return;
         if (!error) {
-          take_(std::move(socket));
+          if (IsFromTrustedPeer(socket)) take_(std::move(socket));
           if (!stopped_) Accept();
           return;
         }

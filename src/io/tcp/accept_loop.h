@@ -1,4 +1,4 @@
-// Listens on a port and hands over every connection that comes, until it is stopped.
+// Listens on a port and hands over every connection that `exposure` allows, until it is stopped.
 //
 // When the process has no descriptors left it pauses instead of spinning. Owned by a shared_ptr,
 // for handlers under way keep it alive; once stopped it calls nobody.
@@ -26,6 +26,7 @@ class AcceptLoop : public std::enable_shared_from_this<AcceptLoop> {
 
  private:
   void Accept();
+  bool IsFromTrustedPeer(const tcp::socket& socket) const;
 
   const Endpoint endpoint_;
   const Exposure exposure_;

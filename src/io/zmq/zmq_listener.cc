@@ -22,8 +22,7 @@ Result<Done> ZmqListener::Bind(zmq::socket_t& socket) {
   try {
     acceptor.native_non_blocking(true);
     ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
-    // Without a domain, ZeroMQ takes any bytes for ZMTP 1.0, a web page's HTTP request included.
-    if (!exposure_.is_encrypted) socket.set(zmq::sockopt::zap_domain, "plaintext");
+    if (!exposure_.is_encrypted) GuardPlaintext(socket);
     socket.set(zmq::sockopt::use_fd, acceptor.native_handle());
     socket.bind("tcp://" + ToString(endpoint_));
     newest_ = acceptor.release();
@@ -32,6 +31,16 @@ Result<Done> ZmqListener::Bind(zmq::socket_t& socket) {
   }
   ++listeners_;
   return is_first ? Result<Done>(Done{}) : SteerToNewest();
+}
+
+void ZmqListener::GuardPlaintext(zmq::socket_t& socket) const {
+  // Without a domain, ZeroMQ takes any bytes for ZMTP 1.0, a web page's HTTP request included.
+  socket.set(zmq::sockopt::zap_domain, "plaintext");
+  if (exposure_.trusted.empty()) return;
+  // ZeroMQ reads a filter in the family that this option names.
+  socket.set(zmq::sockopt::ipv6, endpoint_.host.find(':') != std::string::npos);
+  for (const std::string& network : AcceptedNetworks(endpoint_.host, exposure_))
+    socket.set(zmq::sockopt::array_option<ZMQ_TCP_ACCEPT_FILTER>(), network);
 }
 
 // The program returns an index into the port's listeners, in the order of their listen calls.

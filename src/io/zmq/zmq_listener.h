@@ -23,6 +23,7 @@ class ZmqListener {
   Result<Done> Bind(zmq::socket_t& socket);
 
  private:
+  void GuardPlaintext(zmq::socket_t& socket) const;
   Result<Done> SteerToNewest() const;
 
   const asio::any_io_executor loop_;
