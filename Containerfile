@@ -31,7 +31,7 @@ RUN --mount=type=bind,from=package,source=/package,target=/package \
       /package/meridian_*.deb curl tini && \
     apt-get clean && rm -rf /var/lib/apt/lists/* && \
     chmod 755 /etc/meridian && \
-    install --directory --owner meridian --group meridian --mode 750 \
+    install --directory --owner meridian --group meridian --mode 700 \
       /var/lib/meridian /var/lib/meridian/credentials
 COPY packaging/container/meridian-container /usr/local/bin/
 COPY packaging/container/one-node.yaml /etc/meridian/topology.yaml

@@ -1,5 +1,7 @@
 // meridiand: a ring node. Wiring only: options, disk, machine, sockets.
 
+#include <sys/stat.h>
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <boost/asio/signal_set.hpp>
@@ -22,6 +24,7 @@
 #include "io/rocksdb/lasting_storage.h"
 #include "io/rocksdb/memory_plan.h"
 #include "io/rocksdb/rocksdb_storage.h"
+#include "io/rocksdb/store_directory.h"
 #include "io/rocksdb/table_verifier.h"
 #include "io/rocksdb/unsynced_env.h"
 #include "io/zmq/client_port.h"
@@ -326,6 +329,14 @@ DiskSetup DiskSetupOf(const Arguments& arguments, const topology::Topology& topo
   return setup;
 }
 
+// An earlier release, or whoever has copied the store, may have left it open to other users.
+void KeepDataPrivate(const Arguments& arguments) {
+  ::umask(S_IRWXG | S_IRWXO);
+  const io::StoreDirectory directory(arguments.data);
+  if (const Result<Done> closed = directory.MakePrivate(); !closed)
+    io::ConsoleLog(arguments.name).Write(Severity::kWarning, closed.error().message);
+}
+
 int SalvageAndExit(const Arguments& arguments, DiskSetup setup) {
   if (!io::FileExists(arguments.data)) return Refuse(arguments.data, "there is no such directory");
   io::ConsoleLog log(arguments.name);
@@ -346,6 +357,7 @@ int Main(const Arguments& arguments) {
   if (node == nullptr) {
     return Refuse(arguments.name, "there is no such node in " + arguments.topology);
   }
+  KeepDataPrivate(arguments);
   DiskSetup setup = DiskSetupOf(arguments, *topology, NodeProcess(region->id, node->id));
   if (arguments.salvage) return SalvageAndExit(arguments, std::move(setup));
   Result<Security> security = Security::Of(arguments.keys, topology->system, node->name);

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import os
 import re
 import socket
 import ssl
@@ -41,6 +42,17 @@ class SecretsTest(SandboxTest):
                      f"meridiand {server} --data other --requirepass hidden",
                      f"meridian-gateway {server} --password=hidden"]:
             self.assertNotRegex(self.shell(line, 2), f"hidden|{token[-20:]}")
+
+    def test_only_the_owner_can_read_data(self):
+        self.addCleanup(os.umask, os.umask(0))
+        self.sandbox()
+        self.shell("meridian put card 1234 && meridian backup saved/east --region us-east")
+        self.assertEqual(self.shell("find home saved -perm /077"), "")
+        data = "home/data/us-east-1"
+        self.shell(f"meridian dev kill us-east-1 && mkdir {data}/damaged-1 && "
+                   f"touch {data}/damaged-1/000007.sst {data}/notes && chmod -R go+rX {data}")
+        self.shell("meridian dev restart us-east-1")
+        self.assertEqual(self.shell(f"find {data} -perm /077"), f"{data}/notes\n")
 
     def https(self, path, token):
         context = ssl.create_default_context(cafile=self.folder / ADMIN)

@@ -121,7 +121,7 @@ class PackageTest(unittest.TestCase):
         node, gateway = self.start(NODE), self.start(GATEWAY)
         self.assertEqual(self.call(7101, "/kv/cart", "milk")[0], 200)
         self.assertEqual(self.call(7101, "/kv/cart")[1]["value"], "milk")
-        self.assertEqual(self.rights(DATA), [f"{DATA} meridian:meridian 750"])
+        self.assertEqual(self.rights(DATA), [f"{DATA} meridian:meridian 700"])
         self.stop(gateway)
         self.stop(node)
 
@@ -177,7 +177,9 @@ class PackageTest(unittest.TestCase):
         node = self.start(NODE)
         self.call(7101, "/kv/cart", "milk")
         self.stop(node)
+        self.machine.run("chmod", "750", DATA)
         self.upgrade()
+        self.assertEqual(self.rights(DATA), [f"{DATA} meridian:meridian 700"])
         self.machine.run("dpkg", "--remove", "meridian")
         self.assertTrue((self.machine.root / "etc/meridian/us-east-1.keys").exists())
         self.assertIn("/var/lib/meridian", self.machine.run("dpkg", "--purge", "meridian"))

@@ -50,7 +50,7 @@ int WriteNext(const Result<topology::Topology>& next, const std::string& out,
   if (!next) return Complain(next.error().message), kExitUsage;
   const std::string epoch = std::to_string(next->epoch.value);
   const std::string file = out.empty() ? "topology-" + epoch + ".yaml" : out;
-  const auto written = io::WriteFile(file, topology::WriteOperatorFile(*next));
+  const auto written = io::WriteFile(file, topology::WriteOperatorFile(*next), 0644);
   if (!written) return Complain(written.error().message), kExitUnavailable;
   const bool may_have_moved = std::ranges::any_of(next->placements, &topology::Placement::HasLog);
   std::printf("%s is the next topology, epoch %s. %s. Then:\n%s", file.c_str(), epoch.c_str(),

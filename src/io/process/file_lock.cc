@@ -34,7 +34,7 @@ bool AwaitLock(int file) {
 }  // namespace
 
 Result<FileLock> FileLock::Take(const std::string& path, const std::function<void(Pid)>& on_wait) {
-  const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (file < 0) return Fail(ErrorCode::kIo, "cannot open " + path + ": " + std::strerror(errno));
   FileLock lock(file);
   struct flock wanted = WholeFile();

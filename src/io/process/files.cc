@@ -93,13 +93,24 @@ Result<Done> MakeDirectories(const std::string& path) {
   for (fs::path at = path; at.has_relative_path() && !FileExists(at); at = at.parent_path()) {
     missing.push_back(at);
   }
-  std::error_code error;
-  fs::create_directories(path, error);
-  if (error) return Failed("create", path, error.message());
+  std::ranges::reverse(missing);
   for (const fs::path& made : missing) {
+    if (::mkdir(made.c_str(), S_IRWXU) != 0 && errno != EEXIST) return Failed("create", path);
     if (auto synced = SyncNameOf(made); !synced) return synced;
   }
-  return Done{};
+  std::error_code error;
+  if (fs::is_directory(path, error)) return Done{};
+  return Failed("create", path, error ? error.message() : std::strerror(ENOTDIR));
+}
+
+Result<Done> RestrictToOwner(const std::string& path) {
+  static constexpr mode_t kOfOthers = S_IRWXG | S_IRWXO;
+  struct stat status {};
+  const bool is_done = ::stat(path.c_str(), &status) == 0 &&
+                       ((status.st_mode & kOfOthers) == 0 || (status.st_mode & S_ISVTX) != 0 ||
+                        ::chmod(path.c_str(), status.st_mode & ALLPERMS & ~kOfOthers) == 0);
+  if (is_done || errno == ENOENT) return Done{};
+  return Failed("restrict", path);
 }
 
 Result<Done> MoveFile(const std::string& from, const std::string& to) {

@@ -20,8 +20,12 @@ Result<Bytes> ReadStandardInput();
 // Replaces the file as one step, so that a reader sees the old or the new one whole, also
 // after a power cut: it syncs the content, renames, and syncs the directory. `mode` as in
 // chmod; the file has it before it has its content.
-Result<Done> WriteFile(const std::string& path, ByteView content, unsigned mode = 0644);
+Result<Done> WriteFile(const std::string& path, ByteView content, unsigned mode = 0600);
+// Only their owner can enter the directories that it makes.
 Result<Done> MakeDirectories(const std::string& path);
+// Takes all rights to a file or a directory from its group and from others. A directory that is
+// shared like /tmp stays as it is, and a path that is gone is no error.
+Result<Done> RestrictToOwner(const std::string& path);
 // Gives a file or a directory another path on its file system, as one step.
 Result<Done> MoveFile(const std::string& from, const std::string& to);
 // Cuts off what lies behind the first `size` bytes.

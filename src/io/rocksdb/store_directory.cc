@@ -36,6 +36,12 @@ bool BelongsToStore(const std::string& name) {
          name == "LOG" || name == "DAMAGED";
 }
 
+bool BelongsToNode(const std::string& name) {
+  return BelongsToStore(name) || NumberIn(name, "damaged-", "") || name == "OWNER" ||
+         name == "LOCK" || name == "salvaging" || '/' + name == kSalvagedFolder ||
+         '/' + name == kInstallingFolder;
+}
+
 Result<Done> MoveStore(const std::filesystem::path& from, const std::filesystem::path& to) {
   const Result<std::vector<std::string>> names = ListDirectory(from);
   if (!names) return names.failure();
@@ -80,6 +86,27 @@ std::shared_ptr<void> StoreDirectory::Lock() const {
   if (!rocksdb::Env::Default()->LockFile(path_ + "/LOCK", &lock).ok()) return nullptr;
   const auto release = [](rocksdb::FileLock* held) { rocksdb::Env::Default()->UnlockFile(held); };
   return {lock, release};
+}
+
+Result<Done> StoreDirectory::MakePrivate() const {
+  std::vector<std::string> paths;
+  bool is_shared = false;
+  for (const std::string& name : FilesIn(path_)) {
+    const std::filesystem::path path = std::filesystem::path(path_) / name;
+    std::error_code unknown;
+    if (BelongsToNode(name)) {
+      paths.push_back(path);
+      for (const std::string& inner : FilesIn(path)) paths.push_back(path / inner);
+    } else if (name != "lost+found" && std::filesystem::is_directory(path, unknown)) {
+      is_shared = true;
+    }
+  }
+  if (!is_shared) paths.push_back(path_);
+  Result<Done> outcome = Done{};
+  for (const std::string& path : paths) {
+    if (Result<Done> closed = RestrictToOwner(path); !closed) outcome = std::move(closed);
+  }
+  return outcome;
 }
 
 Result<Done> StoreDirectory::Commit() const {

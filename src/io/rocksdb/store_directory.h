@@ -43,6 +43,11 @@ class StoreDirectory {
   // this class's changes require it.
   std::shared_ptr<void> Lock() const;
 
+  // Closes the directory, the store's files and the damaged stores to all but their owner. What an
+  // operator keeps here stays as it is, and so does a directory that has other folders, such as
+  // /srv. This needs no lock.
+  Result<Done> MakePrivate() const;
+
   // Declares the store at BuildingPath complete, and installs it.
   Result<Done> Commit() const;
   // Ends what a crash has interrupted: an incomplete store is removed, a complete one installed.
