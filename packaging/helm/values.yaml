@@ -75,8 +75,10 @@ backup:
   to: ""
   # A secret of variables: AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and so on.
   bucketSecret: ""
-  # A secret that has backup.key. Without it, backups are not encrypted.
+  # A secret that has backup.key, which encrypts the backups. A new key needs a new prefix in `to`.
   keySecret: ""
+  # Set this in place of keySecret if whoever can read the bucket may read all data.
+  unencrypted: false
   schedule: "0 2 * * *"
   # Further arguments of `meridian backup`.
   options: [--keep-days, "14"]

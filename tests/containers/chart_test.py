@@ -20,6 +20,7 @@ from tests.harness.checks import eventually
 
 CHART = ROOT / "packaging/helm"
 EXAMPLE = ["--values", CHART / "three-regions.yaml", "--set", "image=meridian:1"]
+BACKUP = "backup.to=s3://backups,backup.bucketSecret=bucket,adminSecret=admin"
 NODES = ["us-east-a-0", "us-east-b-0", "us-east-c-0"]
 GATEWAYS = ["us-east-gw-0", "us-east-gw-1"]
 SYSTEM = {
@@ -79,6 +80,12 @@ class TemplateTest(unittest.TestCase):
         self.assertIn('{credentials: {name: "watch", key: token}}',
                       helm("template", "us-east", CHART, *EXAMPLE, "--set", "monitorSecret=watch"))
 
+    def test_backups_are_unencrypted_only_on_request(self):
+        for choice, count in [("backup.unencrypted=true", 1), ("backup.options={--unencrypted}", 1),
+                              ("backup.keySecret=key", 0)]:
+            rendered = helm("template", "us-east", CHART, *EXAMPLE, "--set", f"{BACKUP},{choice}")
+            self.assertEqual(rendered.count('"--unencrypted"'), count, choice)
+
     def test_mistakes_are_named(self):
         for setting, complaint in [
             ("image=", "set image"),
@@ -90,6 +97,8 @@ class TemplateTest(unittest.TestCase):
             ("backup.to=/backups", "s3://"),
             ("backup.to=s3://backups", "needs backup.bucketSecret"),
             ("backup.to=s3://backups,backup.bucketSecret=bucket", "needs adminSecret"),
+            (BACKUP, "needs either backup.keySecret"),
+            (f"{BACKUP},backup.keySecret=key,backup.unencrypted=true", "needs either"),
             ("topology.epoch=null", "set topology.epoch"),
         ]:
             self.assertIn(complaint,

@@ -158,6 +158,20 @@ class PackageTest(unittest.TestCase):
         self.assertRegex(asked.read_text(), "stop .*meridiand@")
         self.assertRegex(asked.read_text(), r"stop .*meridian-backup@\*\.timer")
 
+    def test_an_upgrade_asks_whether_backups_to_a_bucket_are_encrypted(self):
+        settings = self.machine.root / "etc/meridian/backup.env"
+        undecided = ('MERIDIAN_BACKUP_TO="s3://backups"\nMERIDIAN_BACKUP_KEY_FILE=\n'
+                     "#MERIDIAN_BACKUP_OPTIONS=--unencrypted\n")
+        settings.write_text(undecided)
+        self.assertRaisesRegex(AssertionError, "Choose one of these", self.upgrade)
+        self.assertRegex(self.machine.run("dpkg-query", "--show", "--showformat",
+                                          "${Status} ${Version}", "meridian"), r"installed \d+\.")
+        for chosen in [undecided + "MERIDIAN_BACKUP_OPTIONS=--keep 3 --unencrypted\n",
+                       undecided + "MERIDIAN_BACKUP_KEY_FILE=/etc/meridian/backup.key\n",
+                       "MERIDIAN_BACKUP_TO=/var/lib/meridian/backups\n"]:
+            settings.write_text(chosen)
+            self.machine.run("dpkg", "--install", "/later.deb")
+
     def test_an_upgrade_keeps_a_topology_that_was_never_edited(self):
         """Release 0.3 had it as a conffile, without the databases."""
         topology = self.machine.root / "etc/meridian/topology.yaml"

@@ -2,6 +2,11 @@
 {{- if .to }}
 {{- $_ := required "backup.to needs backup.bucketSecret" .bucketSecret }}
 {{- $_ := required "backup.to needs adminSecret" $.Values.adminSecret }}
+{{- $options := toStrings .options }}
+{{- if .unencrypted }}{{ $options = append (without $options "--unencrypted") "--unencrypted" }}{{ end }}
+{{- if eq (empty .keySecret) (not (has "--unencrypted" $options)) }}
+  {{- fail "backup.to needs either backup.keySecret, with a new prefix if the earlier backups had no key, or backup.unencrypted=true" }}
+{{- end }}
 {{- $region := include "meridian.region" $ }}
 {{- $labels := printf "%s, app.kubernetes.io/component: backup" (include "meridian.labels" $) }}
 {{- $url := printf "%s/%s" (trimSuffix "/" .to) $region }}
@@ -29,7 +34,7 @@ spec:
           containers:
             - name: backup
               {{- include "meridian.container" $ | nindent 14 }}
-              args: {{ concat (list "meridian" "backup" $url "--region" $region) (toStrings .options) | toJson }}
+              args: {{ concat (list "meridian" "backup" $url "--region" $region) $options | toJson }}
               resources: {{ toJson .resources }}
           {{- include "meridian.commandLine" $ | nindent 10 }}
 {{- end }}
