@@ -91,7 +91,7 @@ inline bool IsForSomeSpaces(const Client& client) {
 }
 
 inline bool IsReadOnly(const Client& client) {
-  return client.grant && client.grant->role == api::Role::kRead;
+  return client.grant && client.grant->role <= api::Role::kRead;
 }
 
 class Activity;

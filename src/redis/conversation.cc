@@ -432,7 +432,8 @@ bool Conversation::ListensUnasked() {
   if (!around_.check || !IsFed()) return false;
   RenewGrant();
   if (client_.is_monitor) return !IsAdminOfAll(client_, around_);
-  return !client_.grant || (IsForSomeSpaces(client_) && !around_.is_sentinel);
+  if (!client_.grant) return true;
+  return (IsForSomeSpaces(client_) || SeesNoData(client_)) && !around_.is_sentinel;
 }
 
 void Conversation::Hear(const Heard& heard) {

@@ -104,7 +104,7 @@ class SecretsTest(SandboxTest):
             for line in ("GET hidden-key", "KEYS *", "SCAN 0", "RANDOMKEY", "SLOWLOG GET",
                          "SUBSCRIBE news", "PSUBSCRIBE *", "SSUBSCRIBE news", "PUBSUB CHANNELS",
                          "EVAL_RO return(redis.call('get',KEYS[1])) 1 hidden-key",
-                         "DEL hidden-key", "MONITOR"):
+                         "DEL hidden-key", "MONITOR", "SCRIPT FLUSH"):
                 with self.subTest(line, database=database):
                     self.assertRaisesRegex(OSError, "NOPERM", client, *line.split())
 
