@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/beast/core/string.hpp>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
@@ -122,6 +123,18 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
   return databases;
 }
 
+// The ZeroMQ ports do not tell whom they have refused, and a node without its peers is of no use.
+void WarnOfUntrustedPeers(const topology::Ring& ring, const io::Exposure& exposure, Log& log) {
+  if (exposure.trusted.empty()) return;
+  for (const auto& [peer, at] : RingPeers(ring).endpoints) {
+    boost::system::error_code is_name;
+    io::AddressOf(at.host, is_name);
+    if (is_name || at.host == "localhost" || io::MayConnect(at.host, exposure)) continue;
+    log.Write(Severity::kError, ring.topology().NameOf(peer) + " is at " + at.host +
+                                    ", which is not in a --trusted-network, so it cannot connect");
+  }
+}
+
 bool Say(const std::string& what, const Error& error) {
   std::fprintf(stderr, "%s\n", Printable(what + ": " + error.message).c_str());
   return false;
@@ -169,6 +182,9 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
       zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
       signals_(loop_, SIGINT, SIGTERM),
       key_timer_(loop_) {
+  security_.exposure.refused = [this](const std::string& peer) {
+    refusals_.Tell("network", peer, "it is not in a --trusted-network");
+  };
   options.fatal = [this](const Error& error) {
     log_.Write(Severity::kError, "stopping: " + error.message);
     status_ = 1;
@@ -204,6 +220,7 @@ io::UnauthenticatedLimits Process::unauthenticated_limits() const {
 bool Process::OpenRing(const topology::Topology& file, const topology::Ring& ring,
                        const topology::Address& bind) {
   if (security_.credentials && !UseRingKeys(ring)) return false;
+  WarnOfUntrustedPeers(ring, security_.exposure, log_);
   ring_peers_ = std::make_unique<io::MovedPeers>(RingPeersIn(file, ring.self()));
   ring_peers_->SetInForce(RingPeers(ring));
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
@@ -536,6 +553,14 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   };
   if (role_ == Role::kGateway) sampler_.SampleLagOf(serve);
   extras.cors = [this] { return served_view_.Get()->cors; };
+  extras.is_in_topology = [this, in_file = bind.host](std::string_view host) {
+    const auto is_named = [&](const io::Neighbour& process) {
+      return boost::beast::iequals(process.http.host, host);
+    };
+    const auto view = served_view_.Get();
+    return boost::beast::iequals(in_file, host) ||
+           std::ranges::any_of(view->map.processes, is_named);
+  };
   AddFacts(extras);
   extras.neighbours = Neighbours();
   if (outside_watch_) extras.why_cut_off = [this] { return outside_watch_->WhyCutOff(); };

@@ -1,7 +1,8 @@
 #include "wiring/security.h"
 
 #include <utility>
-#include "io/process/console_log.h"
+
+#include "api/token_id.h"
 
 namespace meridian::apps {
 
@@ -14,9 +15,10 @@ void AddKeyOptions(CLI::App& app, KeyOptions& options) {
                  "Without credentials, on loopback: file with the secret that all regions share "
                  "(mode 600)")
       ->excludes(credentials);
-  app.add_option("--trusted-network", options.trusted,
-                 "Without credentials: allow plaintext in this network, such as 10.0.0.0/16. "
-                 "Anyone in it can read and change everything")
+  app.add_option(
+         "--trusted-network", options.trusted,
+         "Without credentials: allow plaintext in this network, such as 10.0.0.0/16. "
+         "Anyone in it can read and change everything, and connections from elsewhere are closed")
       ->check([](const std::string& text) {
         return io::IsNetwork(text) ? "" : "'" + text + "' is not a network, such as 10.0.0.0/16";
       })
@@ -31,8 +33,8 @@ void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
          "Redis clients may give one instead of a token, and get the role write")
       ->type_name("SOURCE")
       ->envname("MERIDIAN_REDIS_PASSWORD_FROM");
-  app.add_flag("--redis-password-strict", options.is_redis_password_strict,
-               "Refuse a password that begins with #, ; or //, like a comment")
+  app.add_flag("--redis-password-strict")
+      ->description("Has no effect: a password that looks like a comment is always refused")
       ->envname("MERIDIAN_REDIS_PASSWORD_STRICT");
   app.add_option_function<std::string>(
          "--redis-tls",
@@ -42,6 +44,13 @@ void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
       ->check(CLI::IsMember({"required", "optional"}))
       ->needs("--credentials")
       ->envname("MERIDIAN_REDIS_TLS");
+  app.add_option("--revoke-token", options.revoked_at_start,
+                 "Revoke the access token with this id before any client is served")
+      ->type_name("ID")
+      ->check([](const std::string& id) {
+        return api::IsTokenId(id) ? "" : "give an id from `meridian credentials show`";
+      })
+      ->needs("--credentials");
 }
 
 Result<api::Grant> Security::CheckRedisLogin(std::string_view password) const {
@@ -80,17 +89,11 @@ Result<Security> Security::Of(const KeyOptions& options, const std::string& syst
   security.credentials = std::move(*credentials);
   security.exposure.is_encrypted = true;
   security.is_redis_tls_optional = options.is_redis_tls_optional;
+  security.revoked_at_start = options.revoked_at_start;
   if (options.redis_password_source) {
     auto passwords = io::Passwords::Load(*options.redis_password_source);
     if (!passwords)
       return Fail(passwords.error().code, "--redis-password-from: " + passwords.error().message);
-    if (passwords->may_have_comment()) {
-      const std::string doubt =
-          "--redis-password-from: a line begins with #, ; or //. Each line is a password, so "
-          "remove any comments";
-      if (options.is_redis_password_strict) return Fail(ErrorCode::kInvalidArgument, doubt);
-      io::ConsoleLog(process).Write(Severity::kWarning, doubt);
-    }
     security.redis_passwords = std::move(*passwords);
   }
   return security;
