@@ -248,25 +248,26 @@ groups:
             The disk of {{ $labels.process }} has lost rows. Keep it, and run an audit.
           runbook: docs/runbooks/the-audit-found-something.md
 
-      # Backups run daily. A region has this metric from its first good backup on.
+      # Backups run daily. A region has this metric from its first good backup of a placement on.
       - alert: MeridianBackupOld
-        expr: min by (region) (meridian_node_backup_age_seconds) > 30 * 3600
+        expr: min by (region, placement) (meridian_node_placement_backup_age_seconds) > 30 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: >-
-            The last good backup of {{ $labels.region }} is {{ $value | humanizeDuration }} old.
+            The last good backup of placement {{ $labels.placement }} in {{ $labels.region }} is
+            {{ $value | humanizeDuration }} old.
           runbook: docs/backup.md
 
       # The alert above needs one good backup that the audit log still holds.
       - alert: MeridianNoBackup
         expr: >-
-          max(time() - process_start_time_seconds{job="meridian-node"}) > 30 * 3600
-          and max(meridian_node_backed_up) == 0
+          max by (placement) (meridian_node_placement_backed_up) == 0
+          and on () max(time() - process_start_time_seconds{job="meridian-node"}) > 30 * 3600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: No region is known to have a good backup.
+          summary: No region is known to have a good backup of placement {{ $labels.placement }}.
           runbook: docs/backup.md
 
   # Only homes with `survives` have these metrics.

@@ -521,38 +521,41 @@ tests:
   # A node that has missed the latest backup raises nothing.
   - interval: 1m
     input_series:
-      - series: 'meridian_node_backup_age_seconds{region="us-east",process="us-east-1"}'
+      - series: 'meridian_node_placement_backup_age_seconds{placement="all",region="us-east",process="us-east-1"}'
         values: 86400+0x10 172800+0x10 60+0x10
-      - series: 'meridian_node_backup_age_seconds{region="us-east",process="us-east-2"}'
+      - series: 'meridian_node_placement_backup_age_seconds{placement="all",region="us-east",process="us-east-2"}'
         values: 259200+0x32
     alert_rule_test:
       - {alertname: MeridianBackupOld, eval_time: 9m}
       - alertname: MeridianBackupOld
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: warning, region: us-east}
+          - exp_labels: {severity: warning, region: us-east, placement: all}
             exp_annotations:
-              summary: The last good backup of us-east is 2d 0h 0m 0s old.
+              summary: The last good backup of placement all in us-east is 2d 0h 0m 0s old.
               runbook: docs/backup.md
       - {alertname: MeridianBackupOld, eval_time: 30m}
 
-  # The node has run for 30 hours after ten minutes, and a backup succeeds after twenty.
+  # The node has run for 30 hours after ten minutes, and us-east is backed up. That leaves out the
+  # placement which only eu-west holds, until its backup succeeds after twenty minutes.
   - interval: 1m
     input_series:
       - series: 'process_start_time_seconds{job="meridian-node",process="us-east-1"}'
         values: -107400+0x25
-      - series: 'meridian_node_backed_up{region="us-east",process="us-east-1"}'
-        values: 0x25
-      - series: 'meridian_node_backed_up{region="eu-west",process="eu-west-1"}'
+      - series: 'meridian_node_placement_backed_up{placement="all",process="us-east-1"}'
+        values: 1x25
+      - series: 'meridian_node_placement_backed_up{placement="all",process="eu-west-1"}'
+        values: 0x19 1x5
+      - series: 'meridian_node_placement_backed_up{placement="europe",process="eu-west-1"}'
         values: 0x19 1x5
     alert_rule_test:
       - {alertname: MeridianNoBackup, eval_time: 9m}
       - alertname: MeridianNoBackup
         eval_time: 18m
         exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: warning, placement: europe}
             exp_annotations:
-              summary: No region is known to have a good backup.
+              summary: No region is known to have a good backup of placement europe.
               runbook: docs/backup.md
       - {alertname: MeridianNoBackup, eval_time: 22m}
 

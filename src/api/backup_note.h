@@ -16,6 +16,8 @@ namespace meridian::api {
 inline constexpr std::string_view kBackupNotePrefix = "/backup/";
 // The detail of an event with this action is the region's name.
 inline constexpr const char* kBackupCompleteAction = "backup complete";
+// This follows the name if the backup has left out the region's homes.
+inline constexpr const char* kWithoutHomes = " without homes";
 
 inline NoteRestore BackupNoteOf(const std::string& region) {
   return {std::string(kBackupNotePrefix) + region};

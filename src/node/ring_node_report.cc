@@ -14,10 +14,8 @@ api::Report RingNode::Describe() const {
     report.Show({"region_ready"}, verdict.status == api::Status::kOk);
     if (verdict.status != api::Status::kOk) report.Show({"why_region_not_ready"}, verdict.message);
   }
-  const auto age = local::BackupAgeOf(admin_log_, ring_.region().name, now_.wall);
-  report.Gauge("backed_up", "1 if the region is known to have a good backup.", age ? 1 : 0);
-  if (age)
-    report.Seconds("backup_age_seconds", "Time since the region's last good backup ended.", *age);
+  local::DescribeBackups(local::BackupAgesOf(admin_log_, ring_.region().name, now_.wall),
+                         ring_.topology(), ring_.region().id, report);
   report.Show({"problems"}, api::Report::Section{});
   health_.Describe(now_, ring_.topology().NameOf(ring_.self()), report);
   for (const local::Part* const part : parts_) part->Describe(now_, report);

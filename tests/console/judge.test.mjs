@@ -147,3 +147,16 @@ test("tells of a cut link once, although a third region carries everything", () 
   for (const name of ["us-east-gw-1", "eu-west-gw-1"]) find(system, name).status.outbound[0].via = "ap-south";
   assert.deepEqual(judged(system).map(({ what }) => what), ["eu-west and us-east reach each other only through ap-south."]);
 });
+
+test("judges the backups of each placement, once there are any", () => {
+  const system = wellSystem();
+  const [east, west] = ["us-east-1", "eu-west-1"].map((name) => find(system, name).status);
+  const said = () => judged(system).map(({ what }) => what);
+  east.backups = { all: { exists: false } };
+  west.backups = { all: { exists: false }, europe: { exists: false } };
+  assert.deepEqual(said(), []);
+  east.backups.all = { exists: true, age_seconds: 60 };
+  assert.deepEqual(said(), ["Placement europe has no backup."]);
+  west.backups.all = west.backups.europe = { exists: true, age_seconds: 49 * 3600 };
+  assert.deepEqual(said(), ["The last backup of placement europe is 2 d 1 h old."]);
+});

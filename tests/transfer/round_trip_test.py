@@ -5,8 +5,9 @@ import random
 import unittest
 
 from tests.harness.case import SandboxTest
+from tests.harness.layout import region_of, topology_text
 from tests.harness.resp import Connection
-from tests.harness.web import fetch_json
+from tests.harness.web import fetch_json, fetch_metrics
 
 SEED = int(os.environ.get("SEED", "1"))
 TOP, STEP = 2**63 - 1, 2**53
@@ -181,6 +182,46 @@ class RoundTripTest(SandboxTest):
         told = self.shell("meridian restore saved -n cache", 4)
         self.assertIn("namespace cache, key ", told)
         self.assertIn("the remaining keys were not tried", told)
+
+
+class CoverageTest(SandboxTest):
+    def backed_up(self, port):
+        prefix = "meridian_node_placement_backed_up"
+        return {name.split('"')[1]: value for name, value in fetch_metrics(port).items()
+                if name.startswith(prefix)}
+
+    def test_what_a_backup_or_an_export_lacks_is_named(self):
+        self.up(topology_text(
+            "test", None, [*region_of("us-east", 7100, 1), *region_of("eu-west", 7200, 1)],
+            {"cache": "policy: lww", "default": "policy: siblings"},
+            ["europe: {id: 2, replicas: {eu-west: 1}}",
+             "queues: {id: 3, replicas: {us-east: 1}, home: us-east}"],
+            ["customers: {id: 3, placement: europe, policy: lww}",
+             "jobs: {id: 4, placement: queues}"]))
+        self.shell("meridian put cart milk -n cache && meridian region check eu-west --wait 90")
+        lack = "namespace customers, held only in eu-west"
+        self.says("meridian backup saved", 2, lack)
+        self.assertEqual(list(self.folder.glob("saved/*/*")), [])
+        self.says("meridian backup saved -r us-east --without-homes", 0, f"left out: {lack}")
+        self.says("meridian restore saved --check", 0, f"it lacks {lack}")
+        self.assertEqual(self.backed_up(7101), {"everywhere": 1, "queues": 0})
+        self.shell("meridian backup saved -r us-east")
+        self.assertEqual(self.backed_up(7101), {"everywhere": 1, "queues": 1})
+        self.assertEqual(self.backed_up(7201), {"everywhere": 0, "europe": 0})
+        self.assertEqual(fetch_json(7201, "/status")["backups"]["europe"], {"exists": False})
+
+        redis = self.redis(7390)
+        self.says("meridian export redis://127.0.0.1:7390", 1, "customers is not held in us-east")
+        export = "meridian export redis://127.0.0.1:7390 --without customers"
+        self.shell(f"{export} && meridian put note text")
+        self.says(export, 1, "namespace default has keys but is no Redis database")
+        self.says(f"{export} --follow", 2, "--without default")
+        self.says(f"{export} --without typo", 2, "no namespace 'typo'")
+        self.shell(f"{export} --without default && {export} --match 'c*' && {export} --db 0")
+        self.assertEqual(redis("GET", "cart"), b"milk")
+
+        self.shell("meridian dev cut us-east eu-west && meridian put bag tea -n cache -r eu-west")
+        self.says(f"{export} --db 0", 1, "us-east lacks 1 ")
 
 
 if __name__ == "__main__":

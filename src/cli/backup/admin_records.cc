@@ -100,12 +100,13 @@ Result<Done> NoteInAuditLog(const topology::Region& region, const api::NoteResto
   return SendNote(NodeEndpointsOf(region), note);
 }
 
-Result<Done> NoteGoodBackup(const topology::Region& region) {
+Result<Done> NoteGoodBackup(const topology::Region& region, bool omits_homes) {
   return Patiently([&]() -> Result<Done> {
     const Result<RevocationSurvey> survey = SurveyRevocations(region);
     if (!survey) return survey.failure();
     if (survey->listing.empty()) return Done{};
-    return SendNote(survey->listing, api::BackupNoteOf(region.name));
+    const std::string detail = region.name + (omits_homes ? api::kWithoutHomes : "");
+    return SendNote(survey->listing, api::BackupNoteOf(detail));
   });
 }
 

@@ -24,6 +24,6 @@ Result<std::size_t> RestoreRevocations(const topology::Region& region, const Tok
 Result<Done> NoteInAuditLog(const topology::Region& region, const api::NoteRestore& note);
 
 // Makes the backup the region's last good one, whose age its nodes report.
-Result<Done> NoteGoodBackup(const topology::Region& region);
+Result<Done> NoteGoodBackup(const topology::Region& region, bool omits_homes);
 
 }  // namespace meridian::cli

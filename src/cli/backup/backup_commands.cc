@@ -7,7 +7,6 @@
 
 #include "cli/admin/consent.h"
 #include "cli/admin/home_command.h"
-#include "cli/admin/region_survey.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_place.h"
 #include "cli/backup/backup_upkeep.h"
@@ -19,6 +18,7 @@
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
 #include "cli/backup/restore.h"
+#include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
@@ -67,17 +67,32 @@ Result<Done> BackUpHomes(const BackupFolder& folder, Manifest& manifest,
   return Done{};
 }
 
-// It also names the homes that the region's clients can use, and that the backup lacks.
-void ShowHomes(const BackupDescription& saved, RegionId region) {
+// Names the homes that the backup has, and all that it lacks.
+void ShowCoverage(const BackupDescription& saved, RegionId region) {
   for (const topology::Placement& placement : saved.topology.placements) {
-    if (!IsHomeInUse(saved.topology, placement) || !saved.topology.MayEnter(placement.id, region))
-      continue;
+    if (!IsHomeInUse(saved.topology, placement) || !placement.replicas.contains(region)) continue;
     const auto home = std::ranges::find(saved.homes, placement.id, &SavedHome::placement);
-    std::string text = home != saved.homes.end() ? DescribeSavedHome(*home) : "left out";
-    if (!placement.replicas.contains(region))
-      text += "; it is in the backups of " + saved.topology.FindRegion(placement.home)->name;
+    const std::string text = home != saved.homes.end() ? DescribeSavedHome(*home) : "left out";
     std::printf("home %s: %s\n", placement.name.c_str(), text.c_str());
   }
+  for (const std::string& line : NamespacesOutside(saved.topology, region))
+    std::printf("left out: %s\n", line.c_str());
+}
+
+// Only --region chooses a part of the system.
+Result<Done> RequireEveryNamespace(const topology::Topology& topology,
+                                   const topology::Region& region) {
+  const std::vector<std::string> lacking = NamespacesOutside(topology, region.id);
+  if (lacking.empty()) return Done{};
+  std::string text = "nothing is saved, because a backup of " + region.name + " would lack:";
+  for (const std::string& line : lacking) text += "\n" + line;
+  const auto whole = std::ranges::find_if(topology.regions, [&](const topology::Region& other) {
+    return NamespacesOutside(topology, other.id).empty();
+  });
+  text += whole != topology.regions.end()
+              ? "\n`--region " + whole->name + "` has every namespace"
+              : "\nback up enough regions with --region, each into a directory of its own";
+  return Fail(ErrorCode::kInvalidArgument, text);
 }
 
 struct BackupRun {
@@ -215,16 +230,11 @@ void AddPlaceOptions(CLI::App& command, BackupPlace& place) {
 
 // Warns if the region is not known to be up to date, and returns whether it is known not to be.
 bool WarnIfStale(const topology::Topology& topology, RegionId id) {
-  if (api::PeersOf(topology, id).empty()) return false;
-  const api::Verdict verdict =
-      JudgeWithoutComparison({api::Question::kFitForClients, topology, id, kCatchUpPatience});
-  const bool is_stale = verdict.missing != 0 || topology.IsAway(id);
-  if (!is_stale && !verdict.is_missing_partial) return false;
-  std::string warning = "warning: this backup of " + topology.FindRegion(id)->name +
-                        (is_stale ? " is stale." : " may be stale.");
-  for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
-  Complain(warning);
-  return is_stale;
+  const Backlog backlog = BacklogOf(topology, id, kCatchUpPatience);
+  if (backlog.IsRuledOut()) return false;
+  Complain("warning: this backup of " + topology.FindRegion(id)->name +
+           (backlog.is_known ? " is stale." : " may be stale.") + backlog.reasons);
+  return backlog.is_known;
 }
 
 // A schedule that runs between a loss and its restore must not bury the backups that are needed.
@@ -271,13 +281,18 @@ Result<BackupTotals> WriteBackup(const BackupFolder& folder, BackupRun& run,
 }
 
 // A backup that is not good must neither silence the alert nor push good ones out.
-int FollowUp(const BackupFolder& folder, const topology::Region& region, const Retention& retention,
-             bool is_good) {
+int FollowUp(const BackupFolder& folder, const topology::Topology& topology,
+             const topology::Region& region, const BackupOptions& options, bool is_good) {
+  const Retention& retention = options.retention;
   if (!is_good) {
     if (retention.IsSet()) Complain("nothing is pruned after a stale or empty backup");
     return retention.IsSet() ? kExitNo : kExitOk;
   }
-  if (const auto noted = NoteGoodBackup(region); !noted)
+  const auto is_omitted = [&](const topology::Placement& one) {
+    return options.omits_homes && IsHomeInUse(topology, one) && one.replicas.contains(region.id);
+  };
+  const auto noted = NoteGoodBackup(region, std::ranges::any_of(topology.placements, is_omitted));
+  if (!noted)
     Complain("the nodes go on reporting the age of an earlier backup: " + noted.error().message);
   return retention.IsSet() ? PruneAndReport(folder, retention) : kExitOk;
 }
@@ -292,6 +307,9 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   const topology::Topology& topology = told->everybody;
   const topology::Region* const region = RegionOrComplain(topology, named->name);
   if (region == nullptr) return kExitUsage;
+  const bool is_of_system = options.region.empty();
+  if (const auto whole = is_of_system ? RequireEveryNamespace(topology, *region) : Done{}; !whole)
+    return BackupFailed(whole.error());
   Result<BackupRun> run = PlanRun(folder, topology, region->name, options.is_full);
   if (!run) return BackupFailed(run.error());
   const Manifest& manifest = run->next;
@@ -307,9 +325,10 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest.number).c_str(),
               region->name.c_str(), FormatCount(totals->rows).c_str(),
               FormatBytes(totals->written_bytes).c_str());
-  ShowHomes(*manifest.description, region->id);
+  ShowCoverage(*manifest.description, region->id);
   if (totals->rows == 0) Complain("warning: this backup of " + region->name + " is empty");
-  return FollowUp(folder, *region, options.retention, !is_stale && totals->rows != 0);
+  const int code = FollowUp(folder, topology, *region, options, !is_stale && totals->rows != 0);
+  return is_stale && is_of_system ? kExitNo : code;
 }
 
 int RunBackupCommand(const CommonOptions& common, const BackupOptions& options) {
@@ -331,7 +350,7 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
           "A directory or s3://BUCKET/PREFIX; only changes since its last backup are added")
       ->required();
   backup->add_option("--region,-r", options->region,
-                     "The region to back up (default: the topology's first)");
+                     "Back up what this region holds (default: the first, if it holds everything)");
   auto* full = backup->add_flag("--full", options->is_full,
                                 "Make a full backup; earlier ones can then be removed");
   backup->add_flag("--without-homes", options->omits_homes,

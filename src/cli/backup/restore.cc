@@ -22,6 +22,7 @@
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
+#include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
@@ -96,7 +97,8 @@ Result<Done> CheckHomes(const OpenBackup& backup) {
   return Done{};
 }
 
-void ShowSavedHomes(const BackupDescription& saved) {
+void ShowSavedParts(const BackupDescription& saved, const std::string& region_name) {
+  const RegionId region = saved.topology.FindRegion(region_name)->id;
   for (const topology::Placement& placement : saved.topology.placements) {
     const auto home = std::ranges::find(saved.homes, placement.id, &SavedHome::placement);
     if (home != saved.homes.end()) {
@@ -106,6 +108,8 @@ void ShowSavedHomes(const BackupDescription& saved) {
       std::printf("it holds nothing of home %s\n", placement.name.c_str());
     }
   }
+  for (const std::string& line : NamespacesOutside(saved.topology, region))
+    std::printf("it lacks %s\n", line.c_str());
 }
 
 // Reads all of it, and notes which namespaces it has values of.
@@ -139,7 +143,7 @@ int CheckBackup(OpenBackup& backup) {
   backup.is_empty = rows == 0;
   if (backup.is_empty)
     Complain("warning: this backup is empty; `meridian backup --list` shows all");
-  if (manifest.description) ShowSavedHomes(*manifest.description);
+  if (manifest.description) ShowSavedParts(*manifest.description, manifest.region);
   if (manifest.revoked && !manifest.revoked->empty())
     std::printf("it holds %zu revocations of tokens\n", manifest.revoked->size());
   if (rooted == 0) {

@@ -6,6 +6,8 @@
 
 #include "api/verdict.h"
 #include "cli/admin/region_survey.h"
+#include "cli/backup/patience.h"
+#include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/redis_ports.h"
@@ -14,6 +16,7 @@
 #include "cli/transfer/left_behind.h"
 #include "cli/transfer/region_deadlines.h"
 #include "cli/transfer/transfer_runs.h"
+#include "cli/transfer/unexported.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
 #include "io/process/this_process.h"
@@ -31,6 +34,7 @@ struct TransferArguments {
   std::string authority_file;
   std::string server_program;
   std::optional<std::uint32_t> dump_database;
+  std::vector<std::string> without;
   io::redis::RedisTls tls;
   bool exports = false;
   bool replaces = false;
@@ -115,7 +119,12 @@ std::map<std::uint32_t, const topology::Namespace*> RedisNamespacesOf(
 }
 
 Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
-                                          const topology::Region& region, bool exports) {
+                                          const topology::Region& region,
+                                          const std::vector<std::string>& without) {
+  for (const std::string& name : without) {
+    if (topology.FindNamespace(name) == nullptr)
+      return Fail(ErrorCode::kInvalidArgument, "there is no namespace '" + name + "' to leave out");
+  }
   RedisStoreOptions options{.addresses = RedisUrlsOf(region),
                             .tls = RedisTlsOfSystem(),
                             .region_databases = std::set<std::uint32_t>()};
@@ -132,15 +141,13 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
   }
   std::map<std::uint32_t, std::string> spaces;
   for (const auto& [number, space] : RedisNamespacesOf(topology)) {
+    if (std::ranges::count(without, space->name) != 0) continue;
     spaces[number] = space->name;
     if (topology.HomeOf(*space) != nullptr && topology.MayEnter(space->placement, region.id)) {
       options.region_databases->insert(number);
       options.home_databases.insert(number);
     } else if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
       options.region_databases->insert(number);
-    } else if (exports) {
-      Complain("namespace " + space->name + " is not held in " + region.name +
-               ", and is not exported");
     }
   }
   options.region_deadlines = std::make_shared<RegionDeadlines>(topology, region.id, spaces);
@@ -202,6 +209,32 @@ std::string LagOfOtherRegions(const topology::Topology& topology, RegionId own,
   return {};
 }
 
+// Returns why the region lacks writes that an export is to copy, or an empty text.
+std::string LagOfExportedRegion(const topology::Topology& topology, const topology::Region& region,
+                                const MirrorOptions& options) {
+  const auto spaces = RedisNamespacesOf(topology);
+  const auto is_merged = [&](const auto& pair) {
+    return topology.FindPlacement(spaces.at(pair.first)->placement)->IsShared();
+  };
+  if (std::ranges::none_of(options.databases, is_merged)) return {};
+  const Backlog backlog = BacklogOf(topology, region.id, kCatchUpPatience);
+  return backlog.is_known ? "region " + region.name + " is behind." + backlog.reasons : "";
+}
+
+// Names the namespaces that an export of all databases leaves out, and returns whether there are
+// any.
+bool TellUnexported(const topology::Topology& topology, const topology::Region& region,
+                    const TransferArguments& arguments, const MirrorOptions& options) {
+  if (options.are_databases_named) return false;
+  std::set<std::string> covered(arguments.without.begin(), arguments.without.end());
+  for (const auto& [number, space] : RedisNamespacesOf(topology)) {
+    if (options.databases.contains(number)) covered.insert(space->name);
+  }
+  const auto lines = UnexportedNamespaces(topology, region, covered, arguments.pattern);
+  for (const std::string& line : lines) Complain(line);
+  return !lines.empty();
+}
+
 int ExitOfTransfer(const Error& error) {
   Complain(Escaped(error.message));
   return error.code == ErrorCode::kInvalidArgument ? kExitUsage : kExitUnavailable;
@@ -215,8 +248,7 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
       topology ? RegionOrComplain(*topology, arguments.region) : nullptr;
   if (region == nullptr) return kExitUsage;
   io::redis::RedisUrl& url = of_outside->addresses.front();
-  const bool exports_all = arguments.exports && !arguments.database && !url.database;
-  Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, exports_all);
+  Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, arguments.without);
   if (!of_region) return ExitOfTransfer(of_region.error());
   of_region->is_source = arguments.exports;
   std::unique_ptr<DumpServer> dump;
@@ -244,23 +276,35 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
                       ' ' + region->name + '/' + std::to_string(arguments.database.value_or(0)) +
                       ' ' + arguments.pattern,
                   arguments.checkpoint, arguments.verifies};
-  const bool lacks_namespaces =
-      exports_all && source.databases().size() < RedisNamespacesOf(*topology).size();
-  if (!arguments.exports) {
+  bool is_partial = false;
+  if (arguments.exports) {
+    is_partial = TellUnexported(*topology, *region, arguments, *options);
+    // A follower could never say that it is safe to switch.
+    if (is_partial && arguments.follows) return Complain("nothing was done"), kExitUsage;
+    run.lag_elsewhere = [&] { return LagOfExportedRegion(*topology, *region, *options); };
+    if (const std::string lag = arguments.follows ? "" : run.lag_elsewhere(); !lag.empty()) {
+      Complain("keys may be missing or old: " + lag);
+      is_partial = true;
+    }
+  } else {
     for (const std::string& line : LeftBehindIn(source, dump != nullptr)) Complain(Escaped(line));
     run.lag_elsewhere = [&] { return LagOfOtherRegions(*topology, region->id, *options, mirror); };
   }
   TrackingWatch watch(source);
   const int code =
       arguments.follows ? RunTransferFollowing(mirror, watch, run) : RunTransferOnce(mirror, run);
-  return code == kExitOk && lacks_namespaces ? kExitNo : code;
+  return code == kExitOk && is_partial ? kExitNo : code;
 }
 
 void AddOutsideOptions(CLI::App& command, TransferArguments& arguments) {
   const std::string url = "redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]";
   command.add_option("URL", arguments.url, arguments.exports ? url : url + ", or an RDB file")
       ->required();
-  if (arguments.exports) return;
+  if (arguments.exports) {
+    command.add_option("--without", arguments.without, "Leave this namespace out")
+        ->allow_extra_args(false);
+    return;
+  }
   command.add_option("--redis-server", arguments.server_program,
                      "The program that reads an RDB file (default: redis-server or valkey-server)");
   command.add_option("--dump-db", arguments.dump_database,

@@ -15,7 +15,7 @@ struct TransferRun {
   std::string description;  // A checkpoint begins with it.
   std::string checkpoint_file{};
   bool verifies = false;
-  // Returns why another region cannot take clients yet, or an empty text.
+  // Returns why the regions' replication does not allow a switch yet, or an empty text.
   std::function<std::string()> lag_elsewhere{};
 };
 

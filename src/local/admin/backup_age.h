@@ -1,15 +1,25 @@
-// The age of a region's last good backup, as the audit log knows it (api/backup_note.h).
+// The age of a region's last good backups, as the audit log knows it (api/backup_note.h).
 
 #pragma once
 
 #include <optional>
 #include <string>
 
+#include "api/report.h"
 #include "local/admin/admin_log.h"
 
 namespace meridian::local {
 
-// Returns nothing if the log holds no such event.
-std::optional<Duration> BackupAgeOf(const AdminLog& log, const std::string& region, WallTime now);
+// Each is missing if the log holds no such event.
+struct BackupAges {
+  std::optional<Duration> latest;
+  std::optional<Duration> with_homes;
+};
+
+BackupAges BackupAgesOf(const AdminLog& log, const std::string& region, WallTime now);
+
+// Reports them for the region, and for each of its placements that has a namespace.
+void DescribeBackups(const BackupAges& ages, const topology::Topology& topology, RegionId region,
+                     api::Report& report);
 
 }  // namespace meridian::local

@@ -11,6 +11,7 @@ export const BEHIND = 3; // seconds; less is the way there, and load
 const FAR_BEHIND = 60;
 const STALE_HINTS = 900;
 const STALE_AUDIT = 900;
+const OLD_BACKUP = 30 * 3600;
 const HELD_UP = 600_000;
 const MONTH = 30 * 86_400_000;
 
@@ -234,11 +235,26 @@ function judgeCut(model) {
     why: `Logs and tombstones have accumulated for ${duration(ms / 1000)}.` }];
 }
 
+// A system without any backup may be a sandbox, so a missing one counts only beside others.
+function judgeBackups({ regions }) {
+  const told = regions.flatMap(({ nodes }) => nodes).flatMap(({ status }) => Object.entries(status?.backups ?? {}));
+  if (!told.some(([, backup]) => backup.exists)) return [];
+  return [...new Set(told.map(([name]) => name))].sort().flatMap((name) => {
+    const ages = told.filter(([other, backup]) => other === name && backup.exists).map(([, backup]) => backup.age_seconds);
+    const age = Math.min(...ages);
+    if (age <= OLD_BACKUP) return [];
+    return [{ level: "warn", rank: 4, regions: [],
+      what: ages.length ? `The last backup of placement ${name} is ${duration(age)} old.` : `Placement ${name} has no backup.`,
+      why: "Back up a region that holds it." }];
+  });
+}
+
 const LEVELS = ["bad", "warn", "note"];
 
 export function judge(model) {
   const found = [...model.regions.flatMap((region) => judgeRegion(region, model)),
-    ...model.links.flatMap((link) => judgeLink(link, model)), ...judgeHomes(model), ...judgeClocks(model), ...judgeCut(model)];
+    ...model.links.flatMap((link) => judgeLink(link, model)), ...judgeHomes(model), ...judgeClocks(model), ...judgeCut(model),
+    ...judgeBackups(model)];
   const isOnce = (finding, index) => found.findIndex(({ what }) => what === finding.what) === index;
   return found.filter(isOnce).sort((a, b) =>
     LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || a.rank - b.rank || (b.weight ?? 0) - (a.weight ?? 0));
