@@ -236,7 +236,7 @@ class MockTest(BucketTest):
         self.shell(scheduled)
 
         self.sandbox(has_home=True)
-        refusal = "none of the writes that backup 1 holds of cache, sessions, default, jobs"
+        refusal = "has lost writes that backup 1 holds of cache, sessions, default, jobs"
         self.says(scheduled, 2, refusal)
         client = self.connect(7131)
         client.many([("SET", "cart", "tea"), ("SELECT", 2), ("SET", "heartbeat", 1)])
@@ -249,11 +249,14 @@ class MockTest(BucketTest):
         self.says(f"meridian restore {URL} {KEY} -n jobs", 2, "this command with `--replace`")
         self.shell(f"meridian restore {URL} {KEY} -n jobs --replace")
         self.assertEqual(client("LPOP", "jobs"), b"a")
-        self.assertNotIn("none of", self.shell(scheduled))
+        self.assertNotIn("has lost", self.shell(scheduled))
         [restored] = self.listed()
 
         self.sandbox(has_home=True)
-        self.says(f"meridian backup {URL} {KEY}", 0, f"now needs --backup {restored}")
+        self.says(f"meridian backup {URL} {KEY}", 2, "--accept-loss")
+        self.says(f"{scheduled} --accept-loss", 2, "excludes")
+        self.assertEqual(self.listed(), [restored])
+        self.says(f"meridian backup {URL} {KEY} --accept-loss", 0, f"now needs --backup {restored}")
         told = self.shell(f"meridian restore {URL} {KEY}")
         self.assertIn("this backup is empty", told)
         self.assertNotIn("lost nothing", told)

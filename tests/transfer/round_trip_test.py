@@ -223,6 +223,18 @@ class CoverageTest(SandboxTest):
         self.shell("meridian dev cut us-east eu-west && meridian put bag tea -n cache -r eu-west")
         self.says(f"{export} --db 0", 1, "us-east lacks 1 ")
 
+    def test_one_wiped_disk_among_others_is_a_loss_too(self):
+        text = topology_text("test", None, region_of("us-east", 7100, 2, gateways=0),
+                             {"default": "policy: lww"})
+        self.up(text.replace("{us-east: 2}", "{us-east: 1}"))
+        self.connect(7131).many([("SET", number, 1) for number in range(200)])
+        self.shell("meridian backup saved && meridian dev kill us-east-2")
+        self.shell("rm -r home/data/us-east-2 && meridian dev up")
+        for option in ("", "--full"):
+            self.says(f"meridian backup saved {option}", 2, "lost writes that backup 1 holds")
+        self.shell("meridian restore saved")
+        self.says("meridian backup saved", 0, ": 200 rows")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <deque>
 #include <mutex>
+#include <utility>
 
 #include "cli/admin/consent.h"
 #include "cli/admin/home_command.h"
@@ -31,6 +32,7 @@ struct BackupOptions {
   std::string region;
   bool is_full = false;
   bool omits_homes = false;
+  bool accepts_loss = false;
   bool only_lists = false;
   bool only_prunes = false;
   Retention retention;
@@ -97,7 +99,8 @@ Result<Done> RequireEveryNamespace(const topology::Topology& topology,
 
 struct BackupRun {
   Manifest next;
-  std::optional<Manifest> last;  // This is the latest backup, if there is one that can be read.
+  std::optional<Manifest> last;    // This is the latest backup, if there is one that can be read.
+  SavedWritesByPartition fates{};  // These are of the writes that `last` holds.
 };
 
 Result<BackupRun> PlanRun(const BackupFolder& folder, const topology::Topology& topology,
@@ -176,8 +179,9 @@ struct BackupTotals {
   std::uint64_t written_bytes = 0;
 };
 
-Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, Manifest& manifest,
+Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, BackupRun& run,
                                       const topology::Topology& topology, std::size_t streams) {
+  Manifest& manifest = run.next;
   const topology::Region& region = *topology.FindRegion(manifest.region);
   std::deque<RegionCopies> copies;
   for (std::size_t i = 0; i < streams; ++i) copies.emplace_back(topology, region, &folder.cap());
@@ -187,7 +191,13 @@ Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, Manifest& mani
     PartitionBackup backup(folder, manifest.number, SavedPartition::Of(manifest, partition));
     Result<BackedUp> result = copies[stream].BackUp(partition, backup);
     if (!result) return result.failure();
+    const crdt::SeenVector seen = std::exchange(result->seen, {});
+    const Result<SavedWrites> fate =
+        run.last ? FateOfSavedWrites(backup.files(), SavedPartition::Of(*run.last, partition), seen)
+                 : SavedWrites::kNone;
+    if (!fate) return fate.failure();
     const std::scoped_lock lock(mutex);
+    run.fates.emplace(partition, *fate);
     results.emplace(partition, std::move(*result));
     return Done{};
   };
@@ -238,21 +248,17 @@ bool WarnIfStale(const topology::Topology& topology, RegionId id) {
 }
 
 // A schedule that runs between a loss and its restore must not bury the backups that are needed.
-// A run without a retention only warns, as it may be meant to begin anew.
-Result<Done> CheckForLoss(const BackupFolder& folder, const BackupRun& run,
-                          const Retention& retention) {
+Result<Done> CheckForLoss(const BackupRun& run, bool accepts_loss) {
   if (!run.last) return Done{};
-  const auto lost = NamespacesLostSince(folder, *run.last, run.next);
-  if (!lost) return lost.failure();
-  if (lost->empty()) return Done{};
+  const std::vector<std::string> lost = NamespacesLostSince(*run.last, run.next, run.fates);
+  if (lost.empty()) return Done{};
   const std::string number = std::to_string(run.last->number);
-  std::string text =
-      run.next.region + " has none of the writes that backup " + number + " holds of";
-  for (const std::string& name : *lost) text += (name == lost->front() ? " " : ", ") + name;
-  if (retention.IsSet()) {
+  std::string text = run.next.region + " has lost writes that backup " + number + " holds of";
+  for (const std::string& name : lost) text += (name == lost.front() ? " " : ", ") + name;
+  if (!accepts_loss) {
     return Fail(ErrorCode::kInvalidArgument,
                 text + ", so nothing is saved or pruned. Restore the region. To give that data " +
-                    "up, make one backup without --keep and --keep-days");
+                    "up, make one backup with --accept-loss");
   }
   Complain("warning: " + text + "; `restore` now needs --backup " + number + " for them");
   return Done{};
@@ -262,11 +268,11 @@ Result<Done> CheckForLoss(const BackupFolder& folder, const BackupRun& run,
 Result<BackupTotals> WriteBackup(const BackupFolder& folder, BackupRun& run,
                                  const topology::Topology& topology, const BackupOptions& options) {
   Manifest& manifest = run.next;
-  Result<BackupTotals> totals = BackUpPartitions(folder, manifest, topology, options.streams);
+  Result<BackupTotals> totals = BackUpPartitions(folder, run, topology, options.streams);
   Result<Done> done = totals ? Result<Done>(Done{}) : totals.failure();
   if (done && !options.omits_homes) done = BackUpHomes(folder, manifest, topology);
   if (done) done = DescribeBackup(manifest, topology);
-  if (done) done = CheckForLoss(folder, run, options.retention);
+  if (done) done = CheckForLoss(run, options.accepts_loss);
   if (!done) {
     // What cannot be removed now is left to pruning.
     static_cast<void>(AbandonBackup(folder, manifest.number));
@@ -355,13 +361,17 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
                                 "Make a full backup; earlier ones can then be removed");
   backup->add_flag("--without-homes", options->omits_homes,
                    "Leave out the homes, of which each backup otherwise holds a whole snapshot");
+  auto* loss = backup->add_flag("--accept-loss", options->accepts_loss,
+                                "Save a region that has lost what its latest backup holds");
   AddStreamsOption(*backup, options->streams);
   AddPlaceOptions(*backup, options->place);
   auto* keep = backup->add_option("--keep", options->retention.count,
                                   "Then prune, but keep the latest N backups");
   auto* days = backup->add_option("--keep-days", options->retention.days,
                                   "Then prune, but keep the backups of the last N days");
-  for (CLI::Option* const rule : {keep, days}) rule->type_name("N")->check(CLI::Range(1, 100'000));
+  // A schedule must not accept a loss that nobody has seen yet.
+  for (CLI::Option* const rule : {keep, days})
+    rule->type_name("N")->check(CLI::Range(1, 100'000))->excludes(loss);
   auto* prune =
       backup->add_flag("--prune", options->only_prunes, "Only check the latest backup, and prune")
           ->excludes(full);

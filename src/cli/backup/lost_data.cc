@@ -1,34 +1,19 @@
 #include "cli/backup/lost_data.h"
 
 #include <algorithm>
-#include <ranges>
-
-#include "cli/backup/partition_files.h"
 
 namespace meridian::cli {
 namespace {
 
-// Each costs two downloads. One alone may have had only writes that never left a lost region.
-constexpr int kPartitionsComparedMax = 4;
-
-// It compares the last partitions, which a restore that was interrupted has not reached.
-Result<bool> IsPlacementLost(const BackupFolder& folder, const Manifest& earlier,
-                             const Manifest& later, PlacementId placement) {
-  const std::vector<crdt::PartitionKey> partitions = earlier.Partitions();
-  int compared = 0;
-  for (const crdt::PartitionKey partition : std::views::reverse(partitions)) {
-    if (partition.placement != placement) continue;
-    FetchedFiles files(folder);
-    const auto before = SeenByChain(files, SavedPartition::Of(earlier, partition));
-    // A full backup is the remedy for a damaged one, so that must not stop it.
-    if (!before && before.error().code != ErrorCode::kCorrupt) return before.failure();
-    if (!before || before->empty()) continue;
-    const auto now = SeenByChain(files, SavedPartition::Of(later, partition));
-    if (!now) return now.failure();
-    if (!now->Common(*before).empty()) return false;
-    if (++compared == kPartitionsComparedMax) break;
-  }
-  return compared != 0;
+// A cache may lose any key, so only the loss of all its partitions counts.
+bool HasLostPartitions(const topology::Placement& placement,
+                       const SavedWritesByPartition& partitions) {
+  const auto has_any = [&](SavedWrites fate) {
+    return std::ranges::any_of(partitions, [&](const auto& one) {
+      return one.first.placement == placement.id && one.second == fate;
+    });
+  };
+  return has_any(SavedWrites::kLost) && !(placement.IsCache() && has_any(SavedWrites::kKept));
 }
 
 // Returns nothing if the backup has left the home out.
@@ -49,18 +34,25 @@ bool IsDatabaseLost(const Manifest& earlier, const Manifest& later,
 
 }  // namespace
 
-Result<std::vector<std::string>> NamespacesLostSince(const BackupFolder& folder,
-                                                     const Manifest& earlier,
-                                                     const Manifest& later) {
+Result<SavedWrites> FateOfSavedWrites(FetchedFiles& files, const SavedPartition& earlier,
+                                      const crdt::SeenVector& seen) {
+  const Result<crdt::SeenVector> saved = SeenByChain(files, earlier);
+  // A full backup is the remedy for a damaged one, so that must not stop it.
+  if (!saved && saved.error().code != ErrorCode::kCorrupt) return saved.failure();
+  if (!saved || saved->empty()) return SavedWrites::kNone;
+  return seen.Common(*saved).empty() ? SavedWrites::kLost : SavedWrites::kKept;
+}
+
+std::vector<std::string> NamespacesLostSince(const Manifest& earlier, const Manifest& later,
+                                             const SavedWritesByPartition& partitions) {
   const topology::Topology& topology = later.description->topology;
   const RegionId region = topology.FindRegion(later.region)->id;
   std::vector<std::string> names;
   for (const topology::Placement& placement : topology.placements) {
     if (!placement.replicas.contains(region)) continue;
-    const Result<bool> is_lost = IsPlacementLost(folder, earlier, later, placement.id);
-    if (!is_lost) return is_lost.failure();
+    const bool is_lost = HasLostPartitions(placement, partitions);
     for (const topology::Namespace& space : topology.namespaces) {
-      if (space.placement == placement.id && (*is_lost || IsDatabaseLost(earlier, later, space)))
+      if (space.placement == placement.id && (is_lost || IsDatabaseLost(earlier, later, space)))
         names.push_back(space.name);
     }
   }

@@ -3,17 +3,29 @@
 
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
-#include "cli/backup/backup_folder.h"
+#include "cli/backup/partition_files.h"
 
 namespace meridian::cli {
 
-// Returns the names of the namespaces that have none of the writes which `earlier` holds of them.
-// The files of both are in the folder, and `later` has a description.
-Result<std::vector<std::string>> NamespacesLostSince(const BackupFolder& folder,
-                                                     const Manifest& earlier,
-                                                     const Manifest& later);
+enum class SavedWrites : std::uint8_t {
+  kNone,  // The earlier backup has no writes of the partition, or cannot tell.
+  kKept,  // The region has seen at least one of them.
+  kLost,
+};
+
+using SavedWritesByPartition = std::map<crdt::PartitionKey, SavedWrites>;
+
+// Compares the earlier backup of a partition with what its region has seen now.
+Result<SavedWrites> FateOfSavedWrites(FetchedFiles& files, const SavedPartition& earlier,
+                                      const crdt::SeenVector& seen);
+
+// Returns the names of the namespaces that have lost a partition or a home's database since
+// `earlier`. It requires that `later` has a description.
+std::vector<std::string> NamespacesLostSince(const Manifest& earlier, const Manifest& later,
+                                             const SavedWritesByPartition& partitions);
 
 }  // namespace meridian::cli

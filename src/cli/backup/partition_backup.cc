@@ -48,6 +48,7 @@ class PartitionBackup::Attempt {
     if (source_.tells_roots() && sum_ != root_) return Mismatch();
     result_.saved.root = source_.tells_roots() ? std::optional(root_) : std::nullopt;
     if (const auto finished = Local(Finish(least)); !finished) return finished.failure();
+    result_.seen = std::move(least);
     return result_;
   }
 
@@ -133,7 +134,7 @@ Result<std::optional<BackedUp>> PartitionBackup::IfUnchanged(const crdt::SeenVec
   if (!chain) return failed(chain.failure());
   const Result<std::uint64_t> rows = (*chain)->SkipRest();
   if (!rows) return failed(rows.failure());
-  return std::optional(BackedUp{before_, *rows, 0});
+  return std::optional(BackedUp{before_, *rows, 0, seen});
 }
 
 Result<BackedUp> PartitionBackup::From(const Source& source, const crdt::SeenVector& least) {

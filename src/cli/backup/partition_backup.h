@@ -16,6 +16,7 @@ struct BackedUp {
   SavedPartition saved;
   std::uint64_t rows = 0;
   std::uint64_t written_bytes = 0;
+  crdt::SeenVector seen{};
 };
 
 class PartitionBackup {
@@ -40,6 +41,7 @@ class PartitionBackup {
   Result<BackedUp> From(const Source& source, const crdt::SeenVector& least);
   // Tells whether a failure was in the backup's own files, which no other node would help.
   bool has_failed_locally() const { return has_failed_locally_; }
+  FetchedFiles& files() { return files_; }
 
  private:
   class Attempt;
