@@ -127,7 +127,7 @@ class HomesTest(SandboxTest):
             "; 6 differences",
         ):
             self.assertIn(text, told)
-        self.assertIn("--replace would overwrite the key", self.shell(move_in, 1))
+        self.assertIn("--replace would overwrite the key", self.shell(f"{move_in} --yes", 1))
         self.assertEqual(home("LLEN", "short"), 4)
         self.shell(f"{move_in} --replace")
         self.assertEqual(contents(home), contents(source))

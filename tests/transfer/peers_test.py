@@ -200,7 +200,7 @@ class FieldTtlCases(ClusterCases):
         for change in (("HPERSIST", "hash"), ("HEXPIRE", "hash", 500), ("HEXPIRE", "hash", 700)):
             peer(*change, "FIELDS", 1, "f0")
             self.assertIn("TTLs differ", self.shell(f"meridian import {url} --verify", 1))
-            self.shell(f"meridian import {url} && meridian import {url} --verify")
+            self.shell(f"meridian import {url} --yes && meridian import {url} --verify")
 
         follower = self.start(f"meridian import {url} --follow", "follow.log")
         self.await_line("follow.log", "safe to switch")

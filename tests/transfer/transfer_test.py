@@ -2,6 +2,7 @@
 
 import binascii
 import os
+import pty
 import random
 import re
 import signal
@@ -209,6 +210,51 @@ class TransferTest(SandboxTest):
             [29999, 1],
         )
 
+    def test_keys_from_elsewhere_are_changed_only_with_consent(self):
+        self.sandbox()
+        redis, region = self.redis(7390), self.connect(7131)
+        redis.many([("SET", "balance", 10), ("HSET", "user", "name", "Ada"), ("SET", "same", 1)])
+        self.shell(f"meridian import {SOURCE} && meridian import {SOURCE}")
+        region.many([("SET", "balance", 500), ("HSET", "user", "name", "Bob"), ("SET", "order", 1)])
+        redis("SET", "new", 1)
+
+        def state():
+            reads = [("GET", "balance"), ("HGET", "user", "name"), ("EXISTS", "order", "new")]
+            return [side.many(reads) for side in (redis, region)]
+
+        before = state()
+        for verb in ("import", "export"):
+            for option, count in (("", 2), ("--merge", 2), ("--follow", 3), ("--match 'b*'", 1)):
+                told = self.shell(f"meridian {verb} {SOURCE} {option} < /dev/null", 2)
+                self.assertRegex(told, f"(?s) {count} keys of the target.*key balance.*--yes")
+        self.assertEqual(state(), before)
+
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        for answer, code, balance in ((b"n\n", 1, b"500"), (b"y\n", 0, b"10")):
+            os.write(keyboard, answer)
+            self.shell(f"meridian import {SOURCE} --merge <> {os.ttyname(terminal)} 2>&0", code)
+            self.assertEqual(region("GET", "balance"), balance)
+        region("SET", "balance", 7)
+        self.shell(f"meridian export {SOURCE} --yes")
+        self.assertEqual(redis.many([("GET", "balance"), ("EXISTS", "order")]), [b"7", 1])
+
+    def test_follow_spares_keys_that_it_meets_later(self):
+        self.sandbox()
+        source, target = self.redis(7390), self.connect(7131)
+        source("SET", "a", 1)
+        target.many([("SELECT", 1), ("SET", "unrelated", 1), ("SELECT", 0)])
+        follower = self.start(f"meridian import {SOURCE} --follow", "follow.log")
+        self.await_line("follow.log", "safe to switch")
+        target("SET", "early", "client")
+        source.many([("DEL", "a"), ("SET", "early", "source"), ("SELECT", 1), ("SET", "b", 1)])
+        self.await_line("follow.log", "do not switch: 2 keys")
+        follower.send_signal(signal.SIGINT)
+        self.assertEqual(follower.wait(60), 1)
+        self.assertEqual(target.many([("EXISTS", "a"), ("GET", "early")]), [0, b"client"])
+        self.assertEqual(target.many([("SELECT", 1), ("EXISTS", "unrelated", "b")])[1], 2)
+
     def test_verify_compares_hyperloglogs_by_their_registers(self):
         self.sandbox()
         source = self.redis(7390)
@@ -388,7 +434,7 @@ class TransferTest(SandboxTest):
         self.assertEqual(target("DBSIZE"), 4)
         self.assertIn("; 3 differences", self.shell(f"meridian export {SOURCE} --verify", 1))
         self.assertIn("; 2 differences", self.shell(f"meridian import {SOURCE} --verify", 1))
-        self.shell(f"meridian import {SOURCE} && meridian import {SOURCE} --verify")
+        self.shell(f"meridian import {SOURCE} --yes && meridian import {SOURCE} --verify")
 
     def test_a_checkpoint_resumes(self):
         self.sandbox()

@@ -30,7 +30,12 @@ bool AreClose(const std::optional<std::int64_t>& one, const std::optional<std::i
 class KeySync {
  public:
   KeySync(SyncSide source, SyncSide target, SyncMode mode, const TransferClock& clock)
-      : source_(source, "the source"), target_(target, "the target"), mode_(mode), clock_(clock) {}
+      : source_(source, "the source"),
+        target_(target, "the target"),
+        own_(target.own),
+        target_database_(target.database),
+        mode_(mode),
+        clock_(clock) {}
 
   Result<Done> Run(std::span<const Bytes> keys, std::vector<KeyOutcome>& outcomes) {
     for (const Bytes& key : keys) jobs_.push_back({key});
@@ -40,7 +45,13 @@ class KeySync {
           &KeySync::SyncDeadlines}) {
       if (const Result<Done> done = (this->*stage)(); !done) return done.failure();
     }
-    for (SyncJob& job : jobs_) outcomes.push_back(std::move(job.outcome));
+    for (SyncJob& job : jobs_) {
+      // A key that the source deletes while it is read shows no difference, but is not equal.
+      const bool was_compared =
+          job.from.IsSequence() || job.entries_read >= std::max<std::int64_t>(job.to.size, 1);
+      if (job.outcome.problem.empty() && (was_compared || !IsForeign(job))) NoteOwner(job);
+      outcomes.push_back(std::move(job.outcome));
+    }
     return Done{};
   }
 
@@ -52,11 +63,26 @@ class KeySync {
     return read ? target_.Run() : read;
   }
 
+  bool IsForeign(const SyncJob& job) const {
+    return own_ != nullptr && job.target_existed && !own_->Contains(target_database_, job.key);
+  }
+
+  // It requires that the target has no such key, or one that is equal to the source's.
+  void NoteOwner(const SyncJob& job) {
+    if (own_ == nullptr) return;
+    if (job.outcome.is_in_source) return own_->Add(target_database_, job.key);
+    own_->Remove(target_database_, job.key);
+  }
+
   // Notes a difference, and returns whether it may be mended.
   bool Mends(SyncJob& job, const std::string& difference, bool removes = false) const {
     const bool may_remove = mode_ == SyncMode::kReplace || !job.target_existed;
-    if (mode_ != SyncMode::kVerify && (may_remove || !removes))
-      return job.outcome.has_changed = true;
+    if (mode_ != SyncMode::kVerify && (may_remove || !removes)) {
+      if (!IsForeign(job)) return job.outcome.has_changed = true;
+      job.outcome.needs_consent = true;
+      job.outcome.problem = difference + ", and this run did not write it";
+      return job.is_open = false;
+    }
     const char* const advice = job.from.IsSequence() ? "; --replace would overwrite the key"
                                                      : "; --replace would remove that";
     job.outcome.problem = difference + (mode_ == SyncMode::kAdd ? advice : "");
@@ -95,6 +121,8 @@ class KeySync {
     job.outcome.is_in_source = job.from.Exists();
     job.outcome.is_stream = job.from.type == "stream";
     job.target_existed = job.to.Exists();
+    // This comes before the writes, because an outage may leave a part of the key.
+    if (!job.target_existed) NoteOwner(job);
     const auto* const commands =
         std::ranges::find(kCollectionCommands, job.from.type, &CollectionCommands::type);
     if (commands != std::end(kCollectionCommands)) job.commands = commands;
@@ -110,7 +138,8 @@ class KeySync {
           !job.from.Exists() && job.to.deadline_ms.value_or(INT64_MAX) <= now_ms + kDeadlineSlackMs;
       const std::string difference = job.from.Exists() ? "it is a " + job.to.type + " at the target"
                                                        : "only the target has it";
-      if (is_expiring ? mode_ == SyncMode::kReplace : Mends(job, difference, true))
+      if (is_expiring ? mode_ == SyncMode::kReplace && !IsForeign(job)
+                      : Mends(job, difference, true))
         target_.Add(job, {"DEL", job.key});
       job.to = {};
     } else if (job.from.Exists() && !job.to.Exists()) {
@@ -189,6 +218,7 @@ class KeySync {
       SyncJob& job = *strings[i];
       if (!std::exchange(job.is_open, false) || wanted[i].kind != ParsedReply::Kind::kText)
         continue;
+      job.entries_read = 1;
       const bool has_value = held[i].kind == wanted[i].kind &&
                              (held[i].text == wanted[i].text ||
                               types::HyperLogLog::AreEqual(held[i].text, wanted[i].text));
@@ -239,6 +269,7 @@ class KeySync {
           {std::move(words[i].text), step == 2 ? std::move(words[i + 1].text) : Bytes()});
       largest = std::max(largest, job.entries.back().name.size() + job.entries.back().value.size());
     }
+    job.entries_read += std::ssize(job.entries);
     const std::size_t affordable =
         kSyncBytesAtOnce / scans / (largest + job.key.size() + kBytesOfAnEntry);
     job.page_entries =
@@ -431,6 +462,8 @@ class KeySync {
 
   SyncRound source_;
   SyncRound target_;
+  OwnKeys* own_;
+  std::uint32_t target_database_;
   SyncMode mode_;
   const TransferClock& clock_;
   std::vector<SyncJob> jobs_;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "cli/transfer/key_store.h"
+#include "cli/transfer/own_keys.h"
 
 namespace meridian::cli {
 
@@ -27,6 +28,7 @@ struct SyncSide {
   KeyStore* store = nullptr;
   std::uint32_t database = 0;
   bool is_followed = false;  // A key that changes while it is read will be synced again.
+  OwnKeys* own = nullptr;    // If a target has this, its other keys are left as they are.
 };
 
 struct KeyOutcome {
@@ -34,6 +36,7 @@ struct KeyOutcome {
   bool is_stream = false;
   bool has_changed = false;  // The target differed, and not just by a key that was about to expire.
   std::string problem{};     // This says why the key is not equal now.
+  bool needs_consent = false;  // It would have been changed, but it is not the copy's own.
 };
 
 // Returns an outcome for each key. The keys must be distinct.

@@ -23,7 +23,71 @@ Result<bool> HasAnyKey(KeyStore& store, std::size_t shards, std::uint32_t databa
   return false;
 }
 
+Result<Done> KeepKeysHeldBy(KeyStore& store, std::uint32_t database, std::vector<Bytes>& keys) {
+  std::vector<CommandWords> questions;
+  questions.reserve(keys.size());
+  for (Bytes& key : keys) questions.push_back({"TYPE", std::move(key)});
+  const Result<std::vector<ParsedReply>> types = store.Ask(database, questions);
+  if (!types) return types.failure();
+  keys.clear();
+  for (std::size_t i = 0; i < questions.size(); ++i) {
+    if ((*types)[i].text != "none") keys.push_back(std::move(questions[i][1]));
+  }
+  return Done{};
+}
+
 }  // namespace
+
+// A target may be far larger than what is merged into it, so then the source is scanned instead.
+Result<Done> Mirror::AddKeysAtRisk(std::uint32_t database, std::size_t count_max,
+                                   std::map<KeyName, std::string>& found) {
+  const std::uint32_t at_target = options_.databases.at(database).value();
+  const Result<bool> has_keys = HasAnyKey(target_, target_state_.shards, at_target, "*");
+  if (!has_keys) return has_keys.failure();
+  const bool scans_source = options_.ignores_other_keys;
+  const std::size_t shards = *has_keys ? (scans_source ? source_state_ : target_state_).shards : 0;
+  for (ScanPosition at; at.shard < shards && found.size() < count_max;
+       at.shard += at.cursor == "0" ? 1U : 0U) {
+    Result<KeyPageOfStore> page =
+        scans_source ? source_.Scan(database, at.shard, at.cursor, options_.pattern)
+                     : target_.Scan(at_target, at.shard, at.cursor, options_.pattern);
+    if (!page) return page.failure();
+    std::vector<Bytes>& keys = page->keys;
+    std::ranges::sort(keys);
+    keys.erase(std::ranges::unique(keys).begin(), keys.end());
+    std::erase_if(keys, [&](const Bytes& key) { return own_.Contains(at_target, key); });
+    const Result<Done> kept = scans_source ? KeepKeysHeldBy(target_, at_target, keys) : Done{};
+    Result<std::vector<KeyOutcome>> outcomes = kept ? SyncInto(database, keys) : kept.failure();
+    if (!outcomes) return outcomes.failure();
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      KeyOutcome& outcome = (*outcomes)[i];
+      if (outcome.needs_consent) found[{at_target, keys[i]}] = std::move(outcome.problem);
+    }
+    at.cursor = std::move(page->cursor);
+  }
+  return Done{};
+}
+
+Result<std::map<Mirror::KeyName, std::string>> Mirror::KeysAtRisk(std::size_t count_max) {
+  std::map<KeyName, std::string> found;
+  if (options_.has_consent) return found;
+  const Result<StoreState> source = source_.Inspect();
+  Result<Done> done = source ? BeginScan(*source) : source.failure();
+  position_.reset();
+  for (const std::uint32_t database : used_) {
+    if (done && options_.databases.at(database)) done = AddKeysAtRisk(database, count_max, found);
+  }
+  if (!done) return done.failure();
+  return found;
+}
+
+Result<std::vector<KeyOutcome>> Mirror::SyncInto(std::uint32_t database,
+                                                 const std::vector<Bytes>& keys) {
+  const SyncSide target{.store = &target_,
+                        .database = options_.databases.at(database).value(),
+                        .own = options_.has_consent ? nullptr : &own_};
+  return SyncKeys({&source_, database, options_.is_followed}, target, keys, options_.mode, clock_);
+}
 
 Result<std::set<std::uint32_t>> Mirror::NewlyUsedDatabases() {
   std::set<std::uint32_t> found;
@@ -151,9 +215,7 @@ Result<std::size_t> Mirror::Sync(std::uint32_t database, const std::vector<Bytes
     return std::size_t{0};
   }
   may_have_written_ = may_have_written_ || (options_.mode != SyncMode::kVerify && !keys.empty());
-  Result<std::vector<KeyOutcome>> outcomes =
-      SyncKeys({&source_, database, options_.is_followed}, {&target_, *at_target}, keys,
-               options_.mode, clock_);
+  Result<std::vector<KeyOutcome>> outcomes = SyncInto(database, keys);
   if (!outcomes) return outcomes.failure();
   std::size_t equal = 0;
   for (std::size_t i = 0; i < keys.size(); ++i) {

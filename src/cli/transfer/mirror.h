@@ -4,6 +4,9 @@
 //
 // A database takes part once the source has had a key in it, or if it was named. So an unused
 // database of the source never empties an unrelated one of the target.
+//
+// Without consent, a key that the target has from elsewhere is never changed. If it differs, it is
+// a problem.
 
 #pragma once
 
@@ -24,6 +27,7 @@ struct MirrorOptions {
   SyncMode mode = SyncMode::kAdd;
   bool ignores_other_keys = false;  // Keys that only the target has are no difference.
   bool is_followed = false;
+  bool has_consent = true;  // It may change keys of the target that it did not write.
 };
 
 struct ScanPosition {
@@ -41,6 +45,11 @@ class Mirror {
   // The stores must outlive this object.
   Mirror(KeyStore& source, KeyStore& target, MirrorOptions options, TransferClock clock)
       : source_(source), target_(target), options_(std::move(options)), clock_(std::move(clock)) {}
+
+  // Returns the keys that a scan would change only with consent, each with how it differs. It stops
+  // once it has `count_max`, and changes no key of the target. No scan may be under way.
+  Result<std::map<KeyName, std::string>> KeysAtRisk(std::size_t count_max);
+  void GiveConsent() { options_.has_consent = true; }
 
   Result<StoreState> InspectSource() { return source_.Inspect(); }
   // Any change from this state of the source is a doubt. It forgets all problems, because the scan
@@ -84,6 +93,9 @@ class Mirror {
   // Returns how many of the keys are in the source, and equal now.
   Result<std::size_t> Sync(std::uint32_t database, const std::vector<Bytes>& keys);
   Result<std::vector<Bytes>> KeysMissingInSource(std::uint32_t database, std::vector<Bytes> keys);
+  Result<std::vector<KeyOutcome>> SyncInto(std::uint32_t database, const std::vector<Bytes>& keys);
+  Result<Done> AddKeysAtRisk(std::uint32_t database, std::size_t count_max,
+                             std::map<KeyName, std::string>& found);
   Result<Done> GuardAgainstLoss(const StoreState& source);
   void NoteProblem(KeyName key, std::string problem);
   void AdvanceScan();
@@ -96,6 +108,7 @@ class Mirror {
   StoreState target_state_;
   std::optional<std::string> trusted_history_;
   std::optional<KeyName> witness_;
+  OwnKeys own_;  // It is not kept up once there is consent.
   std::set<std::uint32_t> used_;
   std::optional<ScanPosition> position_;
   std::map<KeyName, std::string> problems_;

@@ -29,7 +29,8 @@ Bytes TemporaryNameOf(const Bytes& key) {
     }
     return tags;
   }();
-  return "meridian-copy:{" + kTagsBySlot[SlotOf(key)] + "}:" + std::to_string(HashOf(key));
+  return Bytes(kTemporaryKeyPrefix) + '{' + kTagsBySlot[SlotOf(key)] +
+         "}:" + std::to_string(HashOf(key));
 }
 
 }  // namespace

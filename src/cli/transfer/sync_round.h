@@ -47,6 +47,7 @@ struct SyncJob {
   Bytes cursor{};       // It is empty unless a scan of its entries is under way.
   std::size_t page_entries = 0;
   std::size_t pages = 0;
+  std::int64_t entries_read = 0;     // A string counts as one.
   bool has_timed_entries = false;    // Some have a TTL of their own at the source.
   std::vector<SyncEntry> entries{};  // These are of the current page.
   KeyOutcome outcome{};

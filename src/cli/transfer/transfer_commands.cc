@@ -41,6 +41,7 @@ struct TransferArguments {
   bool merges = false;
   bool verifies = false;
   bool follows = false;
+  bool yes = false;
 };
 
 void TellWaiting(const Error& error) {
@@ -162,7 +163,8 @@ Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
   MirrorOptions options{.databases = {},
                         .pattern = arguments.pattern,
                         .ignores_other_keys = arguments.merges,
-                        .is_followed = arguments.follows};
+                        .is_followed = arguments.follows,
+                        .has_consent = arguments.yes || arguments.replaces || arguments.verifies};
   if (arguments.replaces || arguments.follows) options.mode = SyncMode::kReplace;
   if (arguments.verifies) options.mode = SyncMode::kVerify;
   const std::optional<std::uint32_t> from = arguments.exports ? arguments.database : in_url;
@@ -290,6 +292,7 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
     for (const std::string& line : LeftBehindIn(source, dump != nullptr)) Complain(Escaped(line));
     run.lag_elsewhere = [&] { return LagOfOtherRegions(*topology, region->id, *options, mirror); };
   }
+  if (const std::optional<int> refused = AskBeforeOverwriting(mirror)) return *refused;
   TrackingWatch watch(source);
   const int code =
       arguments.follows ? RunTransferFollowing(mirror, watch, run) : RunTransferOnce(mirror, run);
@@ -338,11 +341,12 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
       command.add_flag("--verify", arguments->verifies, "Compare both sides, and write nothing")
           ->excludes(replace);
   command
-      .add_flag("--follow", arguments->follows,
-                "Keep copying changes until Ctrl-C; implies --replace")
+      .add_flag("--follow", arguments->follows, "Keep the target equal to the source until Ctrl-C")
       ->excludes(verify)
       ->excludes(merge)
       ->excludes(checkpoint);
+  command.add_flag("--yes,-y", arguments->yes,
+                   "Change keys that this run did not write without asking, as --replace does");
   command.add_option("--cacert", arguments->authority_file,
                      "The CA of the Redis server's certificate (default: the system's)");
   CLI::Option* const certificate = command.add_option("--cert", arguments->tls.certificate_file,

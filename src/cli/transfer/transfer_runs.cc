@@ -5,6 +5,7 @@
 #include <optional>
 #include <sstream>
 
+#include "cli/admin/consent.h"
 #include "cli/exit_codes.h"
 #include "cli/progress.h"
 #include "cli/text.h"
@@ -233,6 +234,25 @@ class FollowRun {
 };
 
 }  // namespace
+
+std::optional<int> AskBeforeOverwriting(Mirror& mirror) {
+  static constexpr std::size_t kRisksCounted = 10'000;
+  static constexpr std::size_t kRisksShown = 10;
+  const auto keys = mirror.KeysAtRisk(kRisksCounted);
+  if (!keys) return FailTransfer(mirror, keys.error());
+  if (keys->empty()) return std::nullopt;
+  std::vector<std::string> risks = {(keys->size() < kRisksCounted ? "" : "at least ") +
+                                    FormatCount(keys->size()) +
+                                    " keys of the target are overwritten or deleted, such as:"};
+  for (const auto& [key, problem] : *keys) {
+    if (risks.size() > kRisksShown) break;
+    risks.push_back("database " + std::to_string(key.first) + ", key " + Escaped(key.second) +
+                    ": " + Escaped(problem));
+  }
+  const std::optional<int> refused = RefusalFor(risks, false);
+  if (!refused) mirror.GiveConsent();
+  return refused;
+}
 
 int RunTransferOnce(Mirror& mirror, const TransferRun& run) {
   std::string doubt;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "cli/transfer/mirror.h"
@@ -18,6 +19,9 @@ struct TransferRun {
   // Returns why the regions' replication does not allow a switch yet, or an empty text.
   std::function<std::string()> lag_elsewhere{};
 };
+
+// Returns nothing if the copy may begin, and otherwise the exit code, after telling why.
+std::optional<int> AskBeforeOverwriting(Mirror& mirror);
 
 int RunTransferOnce(Mirror& mirror, const TransferRun& run);
 // Runs until it is interrupted.

@@ -10,7 +10,13 @@
 namespace meridian::cli {
 namespace {
 
-enum class FollowBug : std::uint8_t { kNone, kHidesLostChanges, kHidesSwaps, kReportsLate };
+enum class FollowBug : std::uint8_t {
+  kNone,
+  kHidesLostChanges,
+  kHidesSwaps,
+  kReportsLate,
+  kAssumesConsent
+};
 
 class FollowWorld final : public ChangeWatch {
  public:
@@ -50,6 +56,36 @@ class FollowWorld final : public ChangeWatch {
       if (is_complete && (follower.IsIdle() || follower.IsCaughtUp()) && !is_equal)
         return "complete, but different";
       if (step >= 150 && is_complete && follower.IsCaughtUp()) return {};
+      now_ += std::chrono::milliseconds(100);
+    }
+    return "never caught up";
+  }
+
+  // Without consent, the keys that the target began with must stay, and all others must be copied.
+  std::string RunBesideForeignKeys() {
+    FakeStore::Keys foreign;
+    for (const char* const key : {"k1", "k2", "other"}) foreign[key] = {"set", {{"mine", ""}}};
+    target_.data = {{0, foreign}, {1, foreign}};
+    const TransferClock clock = [this] { return Moment{now_, WallTime(now_.time_since_epoch())}; };
+    Mirror mirror(source_, target_,
+                  {.databases = {{0, 0}, {1, 1}},
+                   .mode = SyncMode::kReplace,
+                   .has_consent = bug_ == FollowBug::kAssumesConsent},
+                  clock);
+    Follower follower(mirror, *this, clock);
+    for (int step = 0; step < 1000; ++step) {
+      is_busy_ = step < 100;
+      static_cast<void>(follower.Step());
+      auto wanted = source_.data;
+      for (auto& [database, keys] : wanted) {
+        for (const auto& [key, value] : foreign) {
+          const auto held = target_.data[database].find(key);
+          if (held == target_.data[database].end() || held->second != value)
+            return "a foreign key was changed";
+          keys[key] = value;
+        }
+      }
+      if (!is_busy_ && wanted == target_.data) return {};
       now_ += std::chrono::milliseconds(100);
     }
     return "never caught up";
@@ -103,6 +139,14 @@ TEST(FollowerTest, IsCompleteOnlyIfTheStoresAreEqualAndAlwaysCatchesUp) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     ASSERT_EQ(FollowWorld(seed, FollowBug::kNone).Run(), "") << "seed " << seed;
   }
+}
+
+TEST(FollowerTest, ChangesOnlyItsOwnKeysWithoutConsent) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    ASSERT_EQ(FollowWorld(seed, FollowBug::kNone).RunBesideForeignKeys(), "") << "seed " << seed;
+  }
+  EXPECT_EQ(FollowWorld(1, FollowBug::kAssumesConsent).RunBesideForeignKeys(),
+            "a foreign key was changed");
 }
 
 TEST(FollowerTest, TheCheckFindsPlantedBugs) {

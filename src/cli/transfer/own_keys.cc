@@ -1,0 +1,27 @@
+#include "cli/transfer/own_keys.h"
+
+#include <algorithm>
+
+#include "base/hash.h"
+
+namespace meridian::cli {
+
+bool OwnKeys::Contains(std::uint32_t database, ByteView key) const {
+  const std::uint64_t hash = HashOf(key, database);
+  return key.starts_with(kTemporaryKeyPrefix) ||
+         std::ranges::binary_search(buckets_[hash % kBuckets], hash);
+}
+
+void OwnKeys::Add(std::uint32_t database, ByteView key) {
+  const std::uint64_t hash = HashOf(key, database);
+  std::vector<std::uint64_t>& bucket = buckets_[hash % kBuckets];
+  const auto at = std::ranges::lower_bound(bucket, hash);
+  if (at == bucket.end() || *at != hash) bucket.insert(at, hash);
+}
+
+void OwnKeys::Remove(std::uint32_t database, ByteView key) {
+  const std::uint64_t hash = HashOf(key, database);
+  std::erase(buckets_[hash % kBuckets], hash);
+}
+
+}  // namespace meridian::cli
