@@ -77,6 +77,15 @@ class DumpTest(SandboxTest):
         self.assertEqual(self.connect(7131)("DBSIZE"), 0)
         self.assertEqual(list(self.private.iterdir()), [])
 
+    def test_the_base_of_an_append_only_folder_is_no_dump(self) -> None:
+        self.source("CONFIG", "SET", "appendonly", "yes")
+        [base] = eventually(lambda: list(self.folder.glob("appendonlydir/*.base.rdb")))
+        (self.folder / "renamed.rdb").write_bytes(base.read_bytes())
+        (self.folder / "of-a-replica.base.rdb").write_bytes(self.dump.read_bytes())
+        for name in (base, "renamed.rdb", "of-a-replica.base.rdb"):
+            self.says(f"meridian import '{name}'", 2, "is the base of an append-only")
+        self.assertEqual(self.connect(7131)("DBSIZE"), 0)
+
     def test_the_server_is_private_and_ends_with_the_command(self) -> None:
         # The command does not get the log, and so keeps waiting.
         line = self.wrapper('echo $$ "$@" > started; exec redis-server "$@" > /dev/null')

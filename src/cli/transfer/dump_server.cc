@@ -58,19 +58,38 @@ Bytes KeptFile(const std::string& folder, const char* name) {
   return text ? std::move(*text) : Bytes();
 }
 
+// A server marks the dump that begins an append-only file or folder with one of these fields, which
+// precede the keys. A replica may also use a plain dump as its base, and only the name shows that.
+bool BeginsAppendOnlyFile(const std::string& path, ByteView head) {
+  return path.ends_with(".base.rdb") ||
+         head.find(
+             "\xfa\x08"
+             "aof-base\xc0\x01") != ByteView::npos ||
+         head.find(
+             "\xfa\x0c"
+             "aof-preamble\xc0\x01") != ByteView::npos;
+}
+
 // A server takes a missing file for an empty one, and overlooks the commands that follow the dump
 // in an append-only file. A dump ends with the byte 255 and a checksum.
 Result<Done> CheckEndsOfDump(const std::string& dump) {
+  static constexpr std::uint64_t kHeadBytes = 256;
   static constexpr std::uint64_t kEndBytes = 9;
   const Result<io::SharedFile> file = io::OpenFile::ToRead(io::CanonicalPath(dump));
   if (!file) return UnusableDump(file.error().message);
   if (!*file) return UnusableDump("there is no file " + dump);
-  const Result<Bytes> head = (*file)->ReadAt(0, kEndBytes);
+  const Result<Bytes> head = (*file)->ReadAt(0, kHeadBytes);
   const Result<Bytes> tail =
       head ? (*file)->ReadAt(std::max((*file)->size(), kEndBytes) - kEndBytes, kEndBytes) : head;
   if (!tail) return UnusableDump(tail.error().message);
   if (!head->starts_with("REDIS") && !head->starts_with("VALKEY"))
     return UnusableDump(dump + " is damaged, or is no RDB file; unpack it if it is compressed");
+  if (BeginsAppendOnlyFile(io::CanonicalPath(dump), *head)) {
+    return UnusableDump(dump +
+                        " is the base of an append-only file or folder, and lacks the writes that "
+                        "follow it; start a redis-server with `--appendonly yes` on a copy of "
+                        "the server's whole directory, and import from its URL");
+  }
   if (tail->ends_with("\r\n") && !tail->starts_with('\xff')) {
     return UnusableDump(dump +
                         " is damaged, or is an append-only file; start a redis-server on such a "
