@@ -6,6 +6,7 @@
 
 #include "cli/in_force.h"
 #include "cli/sample_topology.h"
+#include "cli/sandbox_inventory.h"
 #include "cli/text.h"
 #include "client/topology_file.h"
 #include "io/process/files.h"
@@ -31,7 +32,7 @@ Home::Home(const CommonOptions& options)
 }
 
 bool Home::WasUsed() const {
-  return io::FileExists(root_ + "/settings.json") || io::FileExists(PidDirectory());
+  return SandboxInventory(*this).Exists() || LoadSettings();
 }
 
 Error Home::NoSettings() const {
@@ -43,7 +44,7 @@ Error Home::NoSettings() const {
 }
 
 std::optional<Settings> Home::LoadSettings() const {
-  const Result<Bytes> text = io::ReadFile(root_ + "/settings.json");
+  const Result<Bytes> text = io::ReadFile(SettingsFile());
   if (!text) return std::nullopt;
   const json found = json::parse(*text, nullptr, false);
   if (!found.is_object() || !found.contains("topology") || !found["topology"].is_string()) {
@@ -69,10 +70,19 @@ Result<Done> Home::SaveSettings(const Settings& settings) const {
       {"topology", settings.topology},         {"emulate_wan", settings.emulate_wan ? 1 : 0},
       {"wan_delay_ms", settings.wan_delay_ms}, {"wan_mbit", settings.wan_mbit},
       {"wan_port", settings.wan_port},         {"encrypted", settings.encrypted ? 1 : 0}};
-  return io::WriteFile(root_ + "/settings.json", text.dump(2) + '\n');
+  return io::WriteFile(SettingsFile(), text.dump(2) + '\n');
 }
 
 Result<Done> Home::Prepare() const {
+  const SandboxInventory inventory(*this);
+  if (io::FileExists(SettingsFile()) && !inventory.Lists(SettingsFile())) {
+    return Fail(ErrorCode::kInvalidArgument,
+                SettingsFile() + " is not a sandbox's; choose another folder with --data");
+  }
+  Result<Done> listed =
+      inventory.AddNew({root_ + "/data", root_ + "/logs", PidDirectory(), FirstTopologyFile(),
+                        MigrationJournalFile(), SecretFile(), SettingsFile()});
+  if (!listed) return listed;
   for (const char* directory : {"/data", "/logs", "/run"}) {
     if (Result<Done> made = io::MakeDirectories(root_ + directory); !made) return made;
   }

@@ -4,6 +4,7 @@
 //       secret                       shared by all regions; mode 600
 //       credentials/                 instead, if it was made with --encrypted
 //       settings.json                what `dev up` was told; outlives `dev down`
+//       made-by-dev-up               what `dev down --purge` may remove
 //       data/us-east-1/              RocksDB of a node
 //       logs/us-east-1.log
 //       run/us-east-1.pid
@@ -22,6 +23,8 @@
 #include "topology/topology.h"
 
 namespace meridian::cli {
+
+inline constexpr const char* kEmulatorName = "wan-emulator";
 
 // The options that every command of `meridian` takes.
 struct CommonOptions {
@@ -48,16 +51,20 @@ class Home {
 
   // Canonical: what runs is known by it.
   const std::string& root() const { return root_; }
+  std::string SettingsFile() const { return root_ + "/settings.json"; }
   std::string SecretFile() const { return root_ + "/secret"; }
   std::string CredentialsFolder() const { return root_ + "/credentials"; }
   std::string CredentialsOf(const std::string& name) const {
     return CredentialsFolder() + '/' + name + ".keys";
   }
+  std::string AuthorityFile() const { return CredentialsOf("authority"); }
   std::string DataOf(const std::string& process) const { return root_ + "/data/" + process; }
+  std::string MigrationJournalFile() const { return DataOf("migrate.journal"); }
   std::string LogOf(const std::string& process) const {
     return root_ + "/logs/" + process + ".log";
   }
   std::string PidDirectory() const { return root_ + "/run"; }
+  std::string FirstTopologyFile() const { return PidDirectory() + "/first-topology.yaml"; }
   std::string PidFileOf(const std::string& process) const {
     return PidDirectory() + '/' + process + ".pid";
   }
@@ -70,7 +77,8 @@ class Home {
   // Nothing if `dev up` has not been here, or the file is damaged.
   std::optional<Settings> LoadSettings() const;
   Result<Done> SaveSettings(const Settings& settings) const;
-  // Directories and the secret, if they are not there yet.
+  // Directories and the secret, if they are not there yet. It refuses a folder whose settings.json
+  // is another program's.
   Result<Done> Prepare() const;
 
   // The topology file that commands are about; kInvalidArgument when none is found.

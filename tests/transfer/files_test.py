@@ -11,6 +11,7 @@ import tty
 import unittest
 
 from tests.harness.case import SandboxTest
+from tests.harness.layout import sample_topology
 
 CONTROLS = "a\x1b[2J\x07\r\x7f\x9b'\\\nforged"
 RAW_CONTROL = r"[\x00-\x08\x0b-\x1f\x7f-\x9f]"
@@ -120,6 +121,40 @@ class FilesTest(SandboxTest):
                 shown = self.shell(line, None)
                 self.assertIn(r"\x1b[2J\nforged", shown)
                 self.assertNotRegex(shown, RAW_CONTROL)
+
+
+class PurgeTest(SandboxTest):
+    def files(self):
+        return {str(path.relative_to(self.box.home)) for path in self.box.home.rglob("*")
+                if not path.is_dir()} - {"lock"}
+
+    def plant(self, *names):
+        for name in names:
+            (self.box.home / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.box.home / name).write_text("mine")
+        return set(names)
+
+    def purge_and_expect(self, names):
+        told = self.shell("meridian dev down --purge && meridian dev up -t topology.yaml")
+        self.shell("meridian dev down --purge")
+        self.assertEqual(self.files(), names)
+        return told
+
+    def test_only_what_dev_up_has_made_is_removed(self):
+        own = self.plant("data/customers.csv", "logs/app.log", "credentials/authority.keys",
+                         "run/app.pid", "settings.json")
+        self.says("meridian dev down --purge", 2, "nothing was started")
+        self.box.topology.write_text(sample_topology("one-node"))
+        self.says("meridian dev up -t topology.yaml", 2, "is not a sandbox's")
+        self.assertEqual(self.files(), own)
+        self.shell("rm home/settings.json && meridian dev up -t topology.yaml")
+        self.addCleanup(self.box.try_run, "dev", "down")
+        own = own - {"settings.json"} | self.plant("data/later/notes", "logs/later.log")
+        self.assertIn("kept data/later", self.purge_and_expect(own))
+
+        # An earlier release kept no list.
+        self.shell("meridian dev up -t topology.yaml && rm home/made-by-dev-up")
+        self.purge_and_expect(own)
 
 
 if __name__ == "__main__":

@@ -108,7 +108,7 @@ std::string JournalPath(const CommonOptions& common, const MigrateArguments& arg
   const auto settings = home.LoadSettings();
   const auto file = home.TopologyFile();
   const bool is_sandbox = settings && file && *file == settings->topology;
-  return io::CanonicalPath(is_sandbox ? home.DataOf("migrate.journal") : "migrate.journal");
+  return io::CanonicalPath(is_sandbox ? home.MigrationJournalFile() : "migrate.journal");
 }
 
 // Writes the journal as well, to find out before the first batch whether that is possible.

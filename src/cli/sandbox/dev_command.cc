@@ -10,9 +10,9 @@
 #include "cli/sandbox/running.h"
 #include "cli/sandbox/sandbox_lock.h"
 #include "cli/sandbox/wan_command.h"
+#include "cli/sandbox_inventory.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
-#include "io/process/files.h"
 #include "io/tcp/line_client.h"
 
 namespace meridian::cli {
@@ -56,11 +56,11 @@ bool IsDown(const Home& home) {
 }
 
 int Purge(const Home& home) {
-  for (const char* part : {"/data", "/logs", "/run", "/secret", "/credentials", "/settings.json"}) {
-    const Result<Done> removed = io::Remove(home.root() + part);
-    if (!removed) return Failed(removed.error());
-  }
+  const Result<std::vector<std::string>> left = SandboxInventory(home).Purge();
+  if (!left) return Failed(left.error());
   std::printf("removed the data in %s\n", home.root().c_str());
+  for (const std::string& path : *left)
+    std::printf("kept %s, which `dev up` is not known to have made\n", Escaped(path).c_str());
   return kExitOk;
 }
 
@@ -309,7 +309,7 @@ void AddDevCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   CLI::App* down =
       dev->add_subcommand("down", "Stop all processes: SIGTERM, then SIGKILL after ten seconds");
   const auto purge = std::make_shared<bool>(false);
-  down->add_flag("--purge", *purge, "Then remove the data, the logs and the secret");
+  down->add_flag("--purge", *purge, "Then remove the data, logs and keys that `dev up` has made");
   down->callback([&common, &exit_code, purge] { exit_code = Down(common, *purge); });
   dev->add_subcommand("status", "Show which processes are running and ready")
       ->callback([&common, &exit_code] { exit_code = ShowProcesses(common); });

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/sandbox/running.h"
+#include "cli/sandbox_inventory.h"
 #include "io/process/files.h"
 #include "io/process/machine_size.h"
 #include "io/process/signals.h"
@@ -151,6 +152,9 @@ Result<io::Pid> Sandbox::Start(const ProcessSpec& process) const {
                                     process.name + ") is taken by " + *owner + "; stop that, or " +
                                     other);
   }
+  std::vector<std::string> files = {home_.LogOf(process.name), home_.PidFileOf(process.name)};
+  if (process.role == Role::kNode) files.push_back(home_.DataOf(process.name));
+  if (const auto listed = SandboxInventory(home_).AddNew(files); !listed) return listed.failure();
   ShareMemory(topology_);
   const io::HeldSignals held;  // what runs and is not noted would be nobody's
   Result<io::Pid> pid = io::StartDetached(process.arguments, home_.LogOf(process.name));

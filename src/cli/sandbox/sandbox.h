@@ -18,8 +18,6 @@
 
 namespace meridian::cli {
 
-inline constexpr const char* kEmulatorName = "wan-emulator";
-
 struct ProcessSpec {
   // Which of its ports, for people, and where.
   struct Port {
