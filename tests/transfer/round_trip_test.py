@@ -184,6 +184,46 @@ class RoundTripTest(SandboxTest):
         self.assertIn("the remaining keys were not tried", told)
 
 
+class CountedOnceTest(SandboxTest):
+    def balances(self):
+        self.shell("for r in us-east eu-west; do meridian region check $r --wait 90 || exit; done")
+        return {self.connect(port)("GET", number) for port in (7131, 7231) for number in range(200)}
+
+    def test_restores_by_writes_in_two_regions(self):
+        self.sandbox(regions=2)
+        self.balances()
+        self.connect(7131).many([("INCRBY", number, 100) for number in range(200)])
+        self.shell("for r in us-east eu-west; do meridian backup $r -r $r || exit; done")
+        self.sandbox(regions=2, settings=["partitions: 32"])
+        self.shell("meridian dev kill us-east-gw-1")
+        for region in ("us-east", "eu-west"):
+            self.says(f"meridian restore {region}", 2, "Start all gateways")
+        self.shell("meridian dev up")
+        self.assertEqual([repr(reply) for reply in self.balances()], ["$-1"])
+        restores = [self.start(f"meridian restore {name}", f"{name}.log")
+                    for name in ("us-east", "eu-west")]
+        self.assertEqual([restore.wait() for restore in restores], [0, 0])
+        self.assertEqual(self.balances(), {b"100"})
+
+        self.connect(7131)("DECRBY", 7, 60)
+        self.balances()
+        self.shell("meridian dev kill us-east-gw-1")
+        self.shell("meridian restore us-east -n cache --key 7 --force")
+        self.says("meridian restore eu-west -n cache", 1, "key 7: its counter could count twice")
+        self.shell("meridian dev up")
+        self.assertEqual(self.balances(), {b"100"})
+
+    def test_rows_do_not_follow_writes_into_a_new_system(self):
+        self.sandbox()
+        self.shell("meridian counter add visits 7 && meridian backup saved")
+        self.shell("meridian counter add visits 1 && meridian restore saved --key visits")
+        self.shell("meridian restore saved")
+        self.sandbox()
+        self.shell("meridian restore saved -n default")
+        self.says("meridian restore saved", 2, "its counters would count twice")
+        self.assertEqual(self.shell("meridian counter get visits"), "7\n")
+
+
 class CoverageTest(SandboxTest):
     def backed_up(self, port):
         prefix = "meridian_node_placement_backed_up"

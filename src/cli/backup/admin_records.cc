@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "api/admin_event.h"
 #include "api/backup_note.h"
 #include "api/token_id.h"
 #include "cli/admin/all_processes.h"
@@ -98,6 +99,27 @@ Result<std::size_t> RestoreRevocations(const topology::Region& region, const Tok
 
 Result<Done> NoteInAuditLog(const topology::Region& region, const api::NoteRestore& note) {
   return SendNote(NodeEndpointsOf(region), note);
+}
+
+std::set<std::string> NamespacesRewrittenSince(const topology::Topology& topology,
+                                               std::uint64_t time_ms) {
+  const std::string path = "/events?limit=" + std::to_string(api::GetEvents::kLimitMax);
+  std::set<std::string> details;
+  for (const EndpointReply& reply : FetchFromAll(EndpointsOf(topology), {.path = path})) {
+    const auto page = nlohmann::json::parse(reply.body, nullptr, false);
+    if (reply.status != 200 || !page.contains("events")) continue;
+    for (const nlohmann::json& event : page["events"]) {
+      if (event.value("time_ms", std::uint64_t{0}) >= time_ms &&
+          event.value("action", "") == "restore")
+        details.insert(event.value("detail", ""));
+    }
+  }
+  std::set<std::string> names;
+  for (const topology::Namespace& space : topology.namespaces) {
+    if (details.contains(api::ActionOf(api::NoteRestore{space.name})->detail))
+      names.insert(space.name);
+  }
+  return names;
 }
 
 Result<Done> NoteGoodBackup(const topology::Region& region, bool omits_homes) {

@@ -410,6 +410,8 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                     "Erase the keys that a home's databases have, instead of refusing");
   restore->add_flag("--undelete", options->undeletes,
                     "With --key or --namespace: also restore data deleted since the backup");
+  restore->add_flag("--force", options->forces,
+                    "Restore counters although they could then count twice");
   restore
       ->add_option("--without", options->without, "Skip a namespace that cannot be restored here")
       ->allow_extra_args(false)

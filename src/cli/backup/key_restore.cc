@@ -141,6 +141,7 @@ class PartitionRestore {
   Result<Done> Run() {
     if (saved_.empty()) return Done{};
     ReadPresent();
+    if (!rules_.adds) LeaveOutCounters();
     if (ClearCountersOutOfReach()) ReadPresent();
     RestoreWrites writes;
     for (std::size_t i = 0; i < saved_.size(); ++i) {
@@ -186,6 +187,14 @@ class PartitionRestore {
     for (std::size_t i = 0; i < saved_.size(); ++i) {
       if (IsScore(saved_[i])) UnwrapScore(present_[i]);
       MergePresentMaxima(saved_[i], present_[i]);
+    }
+  }
+
+  void LeaveOutCounters() {
+    for (std::size_t i = 0; i < saved_.size(); ++i) {
+      if (!saved_[i].is_counter || present_[i].values == saved_[i].values) continue;
+      const bool stays_deleted = present_[i].values.empty() && !Fills(i) && !HasNewHalf(i);
+      if (!stays_deleted) failures_.try_emplace(saved_[i].on.key, "its counter could count twice");
     }
   }
 

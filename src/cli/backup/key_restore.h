@@ -19,6 +19,8 @@ namespace meridian::cli {
 struct KeyRules {
   bool fills = false;       // What is absent now is written.
   bool overwrites = false;  // What has another value now is written.
+  // An addition that the region has not received could be made twice, so counters need this.
+  bool adds = true;
 };
 
 struct KeysRestored {

@@ -12,7 +12,6 @@
 
 #include "api/restore_plan.h"
 #include "base/hash.h"
-#include "cli/admin/region_survey.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_backup.h"
@@ -26,7 +25,10 @@
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
+#include "io/process/file_lock.h"
+#include "io/process/files.h"
 #include "io/process/memory_governor.h"
+#include "io/process/this_process.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
@@ -35,6 +37,8 @@ namespace {
 // The allocator is set up as in a server of this size. Otherwise it would give each page's buffers
 // back to the kernel, and getting them again would take a third of the CPU.
 constexpr std::uint64_t kRestoreAllocatorBytes = std::uint64_t{512} << 20;
+// The writes of another region's restore may be on their way.
+constexpr Duration kEarlierRestorePatience = std::chrono::seconds(30);
 
 struct OpenBackup {
   BackupFolder folder;
@@ -262,8 +266,8 @@ std::size_t BytesOfRows(const WholeKeys& rows) {
   return bytes;
 }
 
-int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
-                    const api::RestorePlan& plan, const topology::Topology& target) {
+int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
+                const api::RestorePlan& plan, const topology::Topology& target, bool adds) {
   options.region = target.FindRegion(plan.region)->name;
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
@@ -285,7 +289,7 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
         if (match.saved.placement != partition.placement) continue;
         const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
         if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, seen);
-        const KeyRules rules{fills || *is_new, options.is_of_keys};
+        const KeyRules rules{fills || *is_new, options.is_of_keys, adds};
         if (auto done = RestoreKeys(*session, match, rows, rules, figures); !done) return done;
       }
       return Done{};
@@ -299,6 +303,66 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
       figures.written + figures.equal + figures.left_deleted + figures.failed_keys == 0)
     return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
   return ReportWritten(figures);
+}
+
+// Two restores at once would both add what a counter lacks. A machine on which the lock cannot be
+// taken must still be able to restore.
+Result<io::FileLock> AwaitOtherRestores(const CommonOptions& common) {
+  const Result<std::string> file = Home(common).TopologyFile();
+  if (!file) return file.failure();
+  const std::string folder = io::EnvironmentVariable("TMPDIR").value_or("");
+  return io::FileLock::Take((folder.empty() ? "/tmp" : folder) + "/meridian-restore-" +
+                                std::to_string(HashOf(io::CanonicalPath(*file))) + ".lock",
+                            [](io::Pid) { Complain("waiting for another restore"); });
+}
+
+// The backup is compared with one region's values. So a write that the region lacks is not undone,
+// and an earlier restore that it lacks would be added to its counters once more.
+int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
+                    const OpenBackup& backup, const api::RestorePlan& plan,
+                    const topology::Topology& target) {
+  const Result<io::FileLock> lock = AwaitOtherRestores(common);
+  if (!lock) Complain("warning: run no other restore meanwhile: " + lock.error().message);
+  const bool is_shared = std::ranges::any_of(plan.matches, [&](const api::NamespaceMatch& match) {
+    return target.FindPlacement(match.target.placement)->IsShared();
+  });
+  const Duration patience = options.is_of_keys ? kCatchUpPatience : kEarlierRestorePatience;
+  const Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
+  if (backlog.IsRuledOut()) return WriteValues(common, options, backup, plan, target, true);
+  const std::string& region = target.FindRegion(plan.region)->name;
+  if (!options.is_of_keys && !options.forces) {
+    Complain("no value was written, because counters would count twice if " + region +
+             " lacks another region's restore. Start all gateways, and run this again." +
+             backlog.reasons);
+    return kExitUsage;
+  }
+  const int code = WriteValues(common, options, backup, plan, target, options.forces);
+  Complain("writes that " + region +
+           " has not received are not undone; repeat this when `meridian region check` is safe" +
+           (options.forces ? "." : ", or accept that with --force.") + backlog.reasons);
+  return code == kExitOk && !options.forces ? kExitNo : code;
+}
+
+// What a restore by writes has added to a counter is a new increment. Saved rows count beside it,
+// unless the system had them already and the restore has added only the difference.
+Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan& plan,
+                               const topology::Topology& target) {
+  const std::set<std::string> names = NamespacesRewrittenSince(target, backup.manifest.began_ms);
+  for (const api::NamespaceMatch& match : plan.matches) {
+    const auto file =
+        std::ranges::find(backup.manifest.files, match.saved.placement,
+                          [](const BackupFile& one) { return one.partition.placement; });
+    if (!names.contains(match.target.name) || file == backup.manifest.files.end()) continue;
+    FetchedFiles files(backup.folder);
+    const auto seen = SeenByChain(files, SavedPartition::Of(backup.manifest, file->partition));
+    if (!seen) return seen.failure();
+    if (!IsProvedNew(target, plan.region, file->partition, *seen)) continue;
+    return Fail(ErrorCode::kInvalidArgument,
+                "namespace " + match.target.name +
+                    " was restored into this new system by writes, so its counters would count "
+                    "twice. Restore each namespace with --namespace, or accept that with --force");
+  }
+  return Done{};
 }
 
 // This comes before the rows, so that a revoked token can never read them.
@@ -341,6 +405,9 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   const bool is_by_rows = plan->method == api::RestoreMethod::kRows;
   if (!is_by_rows)
     std::printf("ids or partitions differ from the backup's, so its values are written by name\n");
+  const auto is_safe =
+      is_by_rows && !options.forces ? RequireNoRewrites(backup, *plan, *target) : Done{};
+  if (!is_safe) return BackupFailed(is_safe.error());
   const int code = is_by_rows ? RestoreRows(backup, *plan, *target)
                               : RestoreByWrites(common, options, backup, *plan, *target);
   if (code != kExitOk && code != kExitNo) return code;
@@ -354,7 +421,6 @@ int RestoreHome(const CommonOptions& common, const RestoreOptions& options,
   return RestoreNamedHome({backup.folder, backup.manifest, backup.saved, *target, options}, home);
 }
 
-// The backup is compared with one region's values, so a write that the region lacks is not undone.
 int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
                      const OpenBackup& backup) {
   const auto target = TopologyOrComplain(common);
@@ -362,20 +428,7 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
-  const bool is_shared =
-      target->FindPlacement(plan->matches[0].target.placement)->replicas.size() > 1;
-  const api::Verdict verdict = is_shared
-                                   ? JudgeWithoutComparison({api::Question::kFitForClients, *target,
-                                                             plan->region, kCatchUpPatience})
-                                   : api::Verdict{};
-  const int code = RestoreByWrites(common, options, backup, *plan, *target);
-  if (code != kExitOk || verdict.safety == api::Safety::kSafe) return code;
-  std::string warning =
-      "writes that " + target->FindRegion(plan->region)->name +
-      " has not received are not undone; repeat this when `meridian region check` is safe.";
-  for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
-  Complain(warning);
-  return verdict.safety == api::Safety::kUnsafe ? kExitNo : kExitOk;
+  return RestoreByWrites(common, options, backup, *plan, *target);
 }
 
 // A backup that has lost its manifest cannot be told from one that was interrupted.

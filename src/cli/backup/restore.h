@@ -30,6 +30,7 @@ struct RestoreOptions : KeyOptions {
   bool is_of_keys = false;
   bool undeletes = false;
   bool replaces = false;
+  bool forces = false;
 };
 
 // Returns the exit code.
