@@ -290,6 +290,19 @@ class MockTest(BucketTest):
         del self.s3.objects[f"{PREFIX}/2/revocations"]
         self.says(f"meridian restore {URL}", 0, "holds no revocations")
 
+    def test_an_older_backup_gets_the_revocations_of_those_beside_it(self):
+        self.sandbox(regions=2, options="--encrypted")
+        self.shell("meridian put cart milk")
+        for name, region in (("first", "us-east"), ("later", "us-east"), ("far", "eu-west")):
+            self.shell(f"meridian credentials token {name} && "
+                       f"meridian credentials revoke home/credentials/{name}.keys && "
+                       f"meridian backup s3://backups/{region} -r {region} {KEY}")
+        for option in ("", "--key cart"):
+            self.shell("meridian dev down && rm -r home/data/* && meridian dev up")
+            self.says(f"meridian restore s3://backups/us-east/ --backup 1 {KEY} {option}", 0,
+                      "3 tokens are revoked again")
+        self.says("meridian get cart --credentials home/credentials/far.keys", None, "was revoked")
+
     def test_the_servers_do_not_load_libcurl(self):
         for program in ["meridian", "meridiand", "meridian-gateway"]:
             needed = self.shell(f"readelf --dynamic $(command -v {program})")

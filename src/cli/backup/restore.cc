@@ -21,6 +21,7 @@
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
+#include "cli/backup/saved_revocations.h"
 #include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
@@ -366,13 +367,28 @@ Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan&
 }
 
 // This comes before the rows, so that a revoked token can never read them.
-Result<Done> RevokeAsSaved(const Manifest& manifest, const topology::Region& region) {
-  if (!manifest.revoked && UsesCredentials(region))
+Result<Done> RevokeAsSaved(const RestoreOptions& options, const Manifest& manifest,
+                           const topology::Region& region) {
+  if (!UsesCredentials(region)) return Done{};
+  const Result<TokenIds> saved = SavedRevocationsAround(options.place, manifest);
+  if (!saved) return saved.failure();
+  if (!manifest.revoked && saved->empty())
     Complain("the backup holds no revocations; if no region has kept them, rotate the credentials");
-  const auto count = RestoreRevocations(region, manifest.revoked.value_or(TokenIds()));
+  const auto count = RestoreRevocations(region, *saved);
   if (!count) return count.failure();
   if (*count != 0) std::printf("%zu tokens are revoked again\n", *count);
   return Done{};
+}
+
+// The tokens of one system mean nothing in another.
+Result<Done> RevokeInSameSystem(const RestoreOptions& options, const Manifest& manifest,
+                                const topology::Topology& target) {
+  if (manifest.system != target.system) return Done{};
+  const auto region = std::ranges::find_if(target.regions, [](const topology::Region& one) {
+    return topology::Topology::Serves(one) && IsReachable(one);
+  });
+  return RevokeAsSaved(options, manifest,
+                       region != target.regions.end() ? *region : target.regions.front());
 }
 
 int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, OpenBackup& backup) {
@@ -396,7 +412,8 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   if (!target) return BackupFailed(target.error());
   plan = PlanRegionRestore(backup.saved, *target, request);
   if (!plan) return BackupFailed(plan.error());
-  if (const auto done = RevokeAsSaved(backup.manifest, *target->FindRegion(plan->region)); !done)
+  if (const auto done = RevokeAsSaved(options, backup.manifest, *target->FindRegion(plan->region));
+      !done)
     return BackupFailed(done.error());
   const HomeRestoreTerms terms{backup.folder, backup.manifest, backup.saved, *target, options};
   CloseLostHomes(terms, plan->region);
@@ -418,6 +435,8 @@ int RestoreHome(const CommonOptions& common, const RestoreOptions& options,
                 const OpenBackup& backup, const SavedHome& home) {
   const auto target = TopologyOrComplain(common);
   if (!target) return kExitUsage;
+  if (const auto done = RevokeInSameSystem(options, backup.manifest, *target); !done)
+    return BackupFailed(done.error());
   return RestoreNamedHome({backup.folder, backup.manifest, backup.saved, *target, options}, home);
 }
 
@@ -428,6 +447,8 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
+  if (const auto done = RevokeInSameSystem(options, backup.manifest, *target); !done)
+    return BackupFailed(done.error());
   return RestoreByWrites(common, options, backup, *plan, *target);
 }
 
