@@ -13,6 +13,7 @@ from tests.harness.web import fetch_metrics
 PREFIX = "a b+c&ü=/us-east"
 URL = f"'s3://backups/{PREFIX}'"
 KEY = "--encryption-key backup.key"
+PLAIN = f"{URL} --unencrypted"
 
 
 class MockTest(BucketTest):
@@ -101,13 +102,17 @@ class MockTest(BucketTest):
 
     def check_keys(self):
         before = dict(self.s3.objects)
+        self.says("meridian backup s3://backups", 2, "--encryption-key FILE, or --unencrypted")
+        self.says(f"meridian backup {PLAIN} {KEY}", 2, "excludes")
         for command in ["restore", "backup", "backup --full", "backup --prune --keep 1"]:
-            self.says(f"meridian {command} {URL}", 2, "is encrypted; pass --encryption-key")
+            place = URL if command == "restore" else PLAIN
+            self.says(f"meridian {command} {place}", 2, "is encrypted; pass --encryption-key")
             self.says(f"meridian {command} {URL} --encryption-key other.key", 2, "another key")
         self.says(f"meridian backup {URL} --encryption-key topology.yaml", 2, "topology.yaml")
         self.says(f"meridian backup {URL} --encryption-key ''", 2, "cannot read")
         self.assertEqual(self.s3.objects, before)
-        self.shell("meridian backup s3://backups && meridian restore s3://backups/ --check")
+        self.shell("meridian backup s3://backups --unencrypted")
+        self.shell("meridian restore s3://backups/ --check")
         self.says(f"meridian backup s3://backups {KEY}", 2, "1/manifest is not encrypted")
         for _ in range(2):
             self.shell("MERIDIAN_BACKUP_KEY_FILE=backup.key meridian backup folder --full --keep 1")
@@ -175,7 +180,7 @@ class MockTest(BucketTest):
         self.shell(f'AWS_SECRET_ACCESS_KEY="$AWS_SECRET_ACCESS_KEY\n" {listing}')
         for place, complaint in [("s3://other", "NoSuchBucket"), ("s3://", "is not like"),
                                  ("s3://backups/../x", "is not like"), ("gs://b", "is neither")]:
-            self.says(f"meridian backup {place}", 2, complaint)
+            self.says(f"meridian backup {place} {KEY}", 2, complaint)
         self.shell(f"AWS_ENDPOINT_URL_S3=$AWS_ENDPOINT_URL/{{bucket}}/ {listing}")
 
         file = self.folder / ".aws/credentials"
@@ -222,9 +227,9 @@ class MockTest(BucketTest):
 
         self.s3.fault = hold
         self.shell("meridian put cart milk")
-        earlier = self.start(f"meridian backup {URL}", "earlier.log")
+        earlier = self.start(f"meridian backup {PLAIN}", "earlier.log")
         eventually(is_held.is_set)
-        self.says(f"meridian backup {URL} --keep 1", 0, "backup 2 of")
+        self.says(f"meridian backup {PLAIN} --keep 1", 0, "backup 2 of")
         may_land.set()
         self.assertEqual(earlier.wait(), 4)
         self.says("cat earlier.log", 0, "a later backup into the same place has begun")
@@ -267,10 +272,10 @@ class MockTest(BucketTest):
         self.shell("meridian region check eu-west --wait 90")
         self.shell("meridian put cart milk -r eu-west && meridian dev cut us-east eu-west")
         self.shell("meridian put bag tea -r us-east")
-        self.says(f"meridian backup {URL} -r eu-west", 0, "is stale. eu-west lacks")
+        self.says(f"meridian backup {PLAIN} -r eu-west", 0, "is stale. eu-west lacks")
         self.assertFalse(self.has_age(7201))
         self.shell("meridian dev kill us-east-gw-1")
-        self.says(f"meridian backup {URL} -r eu-west", 0, "may be stale. No gateway of us-east")
+        self.says(f"meridian backup {PLAIN} -r eu-west", 0, "may be stale. No gateway of us-east")
         self.assertEqual([self.has_age(7101), self.has_age(7201)], [False, True])
 
     def test_a_revoked_token_stays_revoked_after_all_disks_are_lost(self):
@@ -279,9 +284,9 @@ class MockTest(BucketTest):
         read = "meridian get cart --credentials home/credentials/web.keys"
         self.shell(f"{read} && meridian credentials revoke home/credentials/web.keys")
         self.shell("meridian credentials token reader --role read")
-        self.says(f"meridian backup {URL} --credentials home/credentials/reader.keys", 2,
+        self.says(f"meridian backup {PLAIN} --credentials home/credentials/reader.keys", 2,
                   'answers: "reader" has the role read')
-        self.shell(f"meridian backup {URL}")
+        self.shell(f"meridian backup {PLAIN}")
         self.shell("meridian dev down && rm -r home/data/* && meridian dev up")
         self.assertNotIn("revoked", self.shell(read, 1))
         self.says(f"meridian restore {URL}", 0, "1 tokens are revoked again")

@@ -11,6 +11,7 @@
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_place.h"
 #include "cli/backup/backup_upkeep.h"
+#include "cli/backup/bucket_store.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/home_restore.h"
 #include "cli/backup/lost_data.h"
@@ -33,6 +34,7 @@ struct BackupOptions {
   bool is_full = false;
   bool omits_homes = false;
   bool accepts_loss = false;
+  bool is_unencrypted = false;
   bool only_lists = false;
   bool only_prunes = false;
   Retention retention;
@@ -343,8 +345,15 @@ int RunBackupCommand(const CommonOptions& common, const BackupOptions& options) 
   const Result<BackupFolder> folder = OpenBackupPlace(options.place);
   if (!folder) return BackupFailed(folder.error());
   if (options.only_lists) return ListBackups(*folder);
-  return options.only_prunes ? OnlyPrune(*folder, options.retention, options.streams)
-                             : BackUp(common, options, *folder);
+  if (options.only_prunes) return OnlyPrune(*folder, options.retention, options.streams);
+  if (IsBucketUrl(folder->path()) && !options.place.key_file && !options.is_unencrypted) {
+    Complain(
+        "nothing is saved, because whoever can read the bucket could read all data; pass "
+        "--encryption-key FILE, or --unencrypted. A key needs a prefix without unencrypted "
+        "backups");
+    return kExitUsage;
+  }
+  return BackUp(common, options, *folder);
 }
 
 void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
@@ -365,6 +374,8 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
                                 "Save a region that has lost what its latest backup holds");
   AddStreamsOption(*backup, options->streams);
   AddPlaceOptions(*backup, options->place);
+  backup->add_flag("--unencrypted", options->is_unencrypted, "Write to a bucket without a key")
+      ->excludes("--encryption-key");
   auto* keep = backup->add_option("--keep", options->retention.count,
                                   "Then prune, but keep the latest N backups");
   auto* days = backup->add_option("--keep-days", options->retention.days,
