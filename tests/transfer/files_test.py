@@ -156,6 +156,13 @@ class PurgeTest(SandboxTest):
         self.shell("meridian dev up -t topology.yaml && rm home/made-by-dev-up")
         self.purge_and_expect(own)
 
+    def test_the_keys_of_its_own_ca_go_and_those_of_another_stay(self):
+        self.box.up(sample_topology("one-node"), "--encrypted")
+        self.addCleanup(self.box.try_run, "dev", "down")
+        self.shell("meridian credentials token web && meridian credentials init --dir real")
+        self.shell("cp -p real/admin.keys home/credentials/real.keys && meridian dev down --purge")
+        self.assertEqual(self.files(), {"credentials/real.keys"})
+
 
 if __name__ == "__main__":
     unittest.main()

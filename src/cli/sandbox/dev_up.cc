@@ -14,6 +14,7 @@
 #include "cli/sandbox/probe.h"
 #include "cli/sandbox/running.h"
 #include "cli/sandbox/sandbox_lock.h"
+#include "cli/sandbox_inventory.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
@@ -145,6 +146,9 @@ Result<Done> PrepareCredentials(const Sandbox& sandbox) {
   if (!sandbox.settings().encrypted) return Done{};
   const CredentialsFolder folder(sandbox.home().CredentialsFolder());
   constexpr io::Days kLast{365};
+  const Home& home = sandbox.home();
+  auto listed = SandboxInventory(home).AddNew({home.CredentialsFolder(), home.AuthorityFile()});
+  if (!listed) return listed;
   if (!folder.HasAuthority()) return InitCredentials(folder, sandbox.topology(), kLast);
   std::vector<std::string> missing;
   for (const ProcessSpec& process : sandbox.processes()) {
@@ -168,7 +172,7 @@ Result<Done> StartNewOrMissing(const Sandbox& sandbox) {
   topology::Topology first = sandbox.topology();
   first.epoch = {1};
   Settings settings = sandbox.settings();
-  settings.topology = home.PidDirectory() + "/first-topology.yaml";
+  settings.topology = home.FirstTopologyFile();
   const auto written = io::WriteFile(settings.topology, topology::WriteTopology(first));
   if (!written) return written.failure();
   return StartMissing(Sandbox(home, std::move(first), std::move(settings)));
