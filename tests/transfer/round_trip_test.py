@@ -5,8 +5,9 @@ import random
 import unittest
 
 from tests.harness.case import SandboxTest
+from tests.harness.layout import region_of, topology_text
 from tests.harness.resp import Connection
-from tests.harness.web import fetch_json
+from tests.harness.web import fetch_json, fetch_metrics
 
 SEED = int(os.environ.get("SEED", "1"))
 TOP, STEP = 2**63 - 1, 2**53
@@ -181,6 +182,98 @@ class RoundTripTest(SandboxTest):
         told = self.shell("meridian restore saved -n cache", 4)
         self.assertIn("namespace cache, key ", told)
         self.assertIn("the remaining keys were not tried", told)
+
+
+class CountedOnceTest(SandboxTest):
+    def balances(self):
+        self.shell("for r in us-east eu-west; do meridian region check $r --wait 90 || exit; done")
+        return {self.connect(port)("GET", number) for port in (7131, 7231) for number in range(200)}
+
+    def test_restores_by_writes_in_two_regions(self):
+        self.sandbox(regions=2)
+        self.balances()
+        self.connect(7131).many([("INCRBY", number, 100) for number in range(200)])
+        self.shell("for r in us-east eu-west; do meridian backup $r -r $r || exit; done")
+        self.sandbox(regions=2, settings=["partitions: 32"])
+        self.shell("meridian dev kill us-east-gw-1")
+        for region in ("us-east", "eu-west"):
+            self.says(f"meridian restore {region}", 2, "Start all gateways")
+        self.shell("meridian dev up")
+        self.assertEqual([repr(reply) for reply in self.balances()], ["$-1"])
+        restores = [self.start(f"meridian restore {name}", f"{name}.log")
+                    for name in ("us-east", "eu-west")]
+        self.assertEqual([restore.wait() for restore in restores], [0, 0])
+        self.assertEqual(self.balances(), {b"100"})
+
+        self.connect(7131)("DECRBY", 7, 60)
+        self.balances()
+        self.shell("meridian dev kill us-east-gw-1")
+        self.shell("meridian restore us-east -n cache --key 7 --force")
+        self.says("meridian restore eu-west -n cache", 1, "key 7: its counter could count twice")
+        self.shell("meridian dev up")
+        self.assertEqual(self.balances(), {b"100"})
+
+    def test_rows_do_not_follow_writes_into_a_new_system(self):
+        self.sandbox()
+        self.shell("meridian counter add visits 7 && meridian backup saved")
+        self.shell("meridian counter add visits 1 && meridian restore saved --key visits")
+        self.shell("meridian restore saved")
+        self.sandbox()
+        self.shell("meridian restore saved -n default")
+        self.says("meridian restore saved", 2, "its counters would count twice")
+        self.assertEqual(self.shell("meridian counter get visits"), "7\n")
+
+
+class CoverageTest(SandboxTest):
+    def backed_up(self, port):
+        prefix = "meridian_node_placement_backed_up"
+        return {name.split('"')[1]: value for name, value in fetch_metrics(port).items()
+                if name.startswith(prefix)}
+
+    def test_what_a_backup_or_an_export_lacks_is_named(self):
+        self.up(topology_text(
+            "test", None, [*region_of("us-east", 7100, 1), *region_of("eu-west", 7200, 1)],
+            {"cache": "policy: lww", "default": "policy: siblings"},
+            ["europe: {id: 2, replicas: {eu-west: 1}}",
+             "queues: {id: 3, replicas: {us-east: 1}, home: us-east}"],
+            ["customers: {id: 3, placement: europe, policy: lww}",
+             "jobs: {id: 4, placement: queues}"]))
+        self.shell("meridian put cart milk -n cache && meridian region check eu-west --wait 90")
+        lack = "namespace customers, held only in eu-west"
+        self.says("meridian backup saved", 2, lack)
+        self.assertEqual(list(self.folder.glob("saved/*/*")), [])
+        self.says("meridian backup saved -r us-east --without-homes", 0, f"left out: {lack}")
+        self.says("meridian restore saved --check", 0, f"it lacks {lack}")
+        self.assertEqual(self.backed_up(7101), {"everywhere": 1, "queues": 0})
+        self.shell("meridian backup saved -r us-east")
+        self.assertEqual(self.backed_up(7101), {"everywhere": 1, "queues": 1})
+        self.assertEqual(self.backed_up(7201), {"everywhere": 0, "europe": 0})
+        self.assertEqual(fetch_json(7201, "/status")["backups"]["europe"], {"exists": False})
+
+        redis = self.redis(7390)
+        self.says("meridian export redis://127.0.0.1:7390", 1, "customers is not held in us-east")
+        export = "meridian export redis://127.0.0.1:7390 --without customers"
+        self.shell(f"{export} && meridian put note text")
+        self.says(export, 1, "namespace default has keys but is no Redis database")
+        self.says(f"{export} --follow", 2, "--without default")
+        self.says(f"{export} --without typo", 2, "no namespace 'typo'")
+        self.shell(f"{export} --without default && {export} --match 'c*' && {export} --db 0")
+        self.assertEqual(redis("GET", "cart"), b"milk")
+
+        self.shell("meridian dev cut us-east eu-west && meridian put bag tea -n cache -r eu-west")
+        self.says(f"{export} --db 0", 1, "us-east lacks 1 ")
+
+    def test_one_wiped_disk_among_others_is_a_loss_too(self):
+        text = topology_text("test", None, region_of("us-east", 7100, 2, gateways=0),
+                             {"default": "policy: lww"})
+        self.up(text.replace("{us-east: 2}", "{us-east: 1}"))
+        self.connect(7131).many([("SET", number, 1) for number in range(200)])
+        self.shell("meridian backup saved && meridian dev kill us-east-2")
+        self.shell("rm -r home/data/us-east-2 && meridian dev up")
+        for option in ("", "--full"):
+            self.says(f"meridian backup saved {option}", 2, "lost writes that backup 1 holds")
+        self.shell("meridian restore saved")
+        self.says("meridian backup saved", 0, ": 200 rows")
 
 
 if __name__ == "__main__":

@@ -4,13 +4,14 @@
 #include <cstdio>
 #include <deque>
 #include <mutex>
+#include <utility>
 
 #include "cli/admin/consent.h"
 #include "cli/admin/home_command.h"
-#include "cli/admin/region_survey.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_place.h"
 #include "cli/backup/backup_upkeep.h"
+#include "cli/backup/bucket_store.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/home_restore.h"
 #include "cli/backup/lost_data.h"
@@ -19,6 +20,7 @@
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
 #include "cli/backup/restore.h"
+#include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
@@ -31,6 +33,8 @@ struct BackupOptions {
   std::string region;
   bool is_full = false;
   bool omits_homes = false;
+  bool accepts_loss = false;
+  bool is_unencrypted = false;
   bool only_lists = false;
   bool only_prunes = false;
   Retention retention;
@@ -67,22 +71,38 @@ Result<Done> BackUpHomes(const BackupFolder& folder, Manifest& manifest,
   return Done{};
 }
 
-// It also names the homes that the region's clients can use, and that the backup lacks.
-void ShowHomes(const BackupDescription& saved, RegionId region) {
+// Names the homes that the backup has, and all that it lacks.
+void ShowCoverage(const BackupDescription& saved, RegionId region) {
   for (const topology::Placement& placement : saved.topology.placements) {
-    if (!IsHomeInUse(saved.topology, placement) || !saved.topology.MayEnter(placement.id, region))
-      continue;
+    if (!IsHomeInUse(saved.topology, placement) || !placement.replicas.contains(region)) continue;
     const auto home = std::ranges::find(saved.homes, placement.id, &SavedHome::placement);
-    std::string text = home != saved.homes.end() ? DescribeSavedHome(*home) : "left out";
-    if (!placement.replicas.contains(region))
-      text += "; it is in the backups of " + saved.topology.FindRegion(placement.home)->name;
+    const std::string text = home != saved.homes.end() ? DescribeSavedHome(*home) : "left out";
     std::printf("home %s: %s\n", placement.name.c_str(), text.c_str());
   }
+  for (const std::string& line : NamespacesOutside(saved.topology, region))
+    std::printf("left out: %s\n", line.c_str());
+}
+
+// Only --region chooses a part of the system.
+Result<Done> RequireEveryNamespace(const topology::Topology& topology,
+                                   const topology::Region& region) {
+  const std::vector<std::string> lacking = NamespacesOutside(topology, region.id);
+  if (lacking.empty()) return Done{};
+  std::string text = "nothing is saved, because a backup of " + region.name + " would lack:";
+  for (const std::string& line : lacking) text += "\n" + line;
+  const auto whole = std::ranges::find_if(topology.regions, [&](const topology::Region& other) {
+    return NamespacesOutside(topology, other.id).empty();
+  });
+  text += whole != topology.regions.end()
+              ? "\n`--region " + whole->name + "` has every namespace"
+              : "\nback up enough regions with --region, each into a directory of its own";
+  return Fail(ErrorCode::kInvalidArgument, text);
 }
 
 struct BackupRun {
   Manifest next;
-  std::optional<Manifest> last;  // This is the latest backup, if there is one that can be read.
+  std::optional<Manifest> last;    // This is the latest backup, if there is one that can be read.
+  SavedWritesByPartition fates{};  // These are of the writes that `last` holds.
 };
 
 Result<BackupRun> PlanRun(const BackupFolder& folder, const topology::Topology& topology,
@@ -161,8 +181,9 @@ struct BackupTotals {
   std::uint64_t written_bytes = 0;
 };
 
-Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, Manifest& manifest,
+Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, BackupRun& run,
                                       const topology::Topology& topology, std::size_t streams) {
+  Manifest& manifest = run.next;
   const topology::Region& region = *topology.FindRegion(manifest.region);
   std::deque<RegionCopies> copies;
   for (std::size_t i = 0; i < streams; ++i) copies.emplace_back(topology, region, &folder.cap());
@@ -172,7 +193,13 @@ Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, Manifest& mani
     PartitionBackup backup(folder, manifest.number, SavedPartition::Of(manifest, partition));
     Result<BackedUp> result = copies[stream].BackUp(partition, backup);
     if (!result) return result.failure();
+    const crdt::SeenVector seen = std::exchange(result->seen, {});
+    const Result<SavedWrites> fate =
+        run.last ? FateOfSavedWrites(backup.files(), SavedPartition::Of(*run.last, partition), seen)
+                 : SavedWrites::kNone;
+    if (!fate) return fate.failure();
     const std::scoped_lock lock(mutex);
+    run.fates.emplace(partition, *fate);
     results.emplace(partition, std::move(*result));
     return Done{};
   };
@@ -215,34 +242,25 @@ void AddPlaceOptions(CLI::App& command, BackupPlace& place) {
 
 // Warns if the region is not known to be up to date, and returns whether it is known not to be.
 bool WarnIfStale(const topology::Topology& topology, RegionId id) {
-  if (api::PeersOf(topology, id).empty()) return false;
-  const api::Verdict verdict =
-      JudgeWithoutComparison({api::Question::kFitForClients, topology, id, kCatchUpPatience});
-  const bool is_stale = verdict.missing != 0 || topology.IsAway(id);
-  if (!is_stale && !verdict.is_missing_partial) return false;
-  std::string warning = "warning: this backup of " + topology.FindRegion(id)->name +
-                        (is_stale ? " is stale." : " may be stale.");
-  for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
-  Complain(warning);
-  return is_stale;
+  const Backlog backlog = BacklogOf(topology, id, kCatchUpPatience);
+  if (backlog.IsRuledOut()) return false;
+  Complain("warning: this backup of " + topology.FindRegion(id)->name +
+           (backlog.is_known ? " is stale." : " may be stale.") + backlog.reasons);
+  return backlog.is_known;
 }
 
 // A schedule that runs between a loss and its restore must not bury the backups that are needed.
-// A run without a retention only warns, as it may be meant to begin anew.
-Result<Done> CheckForLoss(const BackupFolder& folder, const BackupRun& run,
-                          const Retention& retention) {
+Result<Done> CheckForLoss(const BackupRun& run, bool accepts_loss) {
   if (!run.last) return Done{};
-  const auto lost = NamespacesLostSince(folder, *run.last, run.next);
-  if (!lost) return lost.failure();
-  if (lost->empty()) return Done{};
+  const std::vector<std::string> lost = NamespacesLostSince(*run.last, run.next, run.fates);
+  if (lost.empty()) return Done{};
   const std::string number = std::to_string(run.last->number);
-  std::string text =
-      run.next.region + " has none of the writes that backup " + number + " holds of";
-  for (const std::string& name : *lost) text += (name == lost->front() ? " " : ", ") + name;
-  if (retention.IsSet()) {
+  std::string text = run.next.region + " has lost writes that backup " + number + " holds of";
+  for (const std::string& name : lost) text += (name == lost.front() ? " " : ", ") + name;
+  if (!accepts_loss) {
     return Fail(ErrorCode::kInvalidArgument,
                 text + ", so nothing is saved or pruned. Restore the region. To give that data " +
-                    "up, make one backup without --keep and --keep-days");
+                    "up, make one backup with --accept-loss");
   }
   Complain("warning: " + text + "; `restore` now needs --backup " + number + " for them");
   return Done{};
@@ -252,11 +270,11 @@ Result<Done> CheckForLoss(const BackupFolder& folder, const BackupRun& run,
 Result<BackupTotals> WriteBackup(const BackupFolder& folder, BackupRun& run,
                                  const topology::Topology& topology, const BackupOptions& options) {
   Manifest& manifest = run.next;
-  Result<BackupTotals> totals = BackUpPartitions(folder, manifest, topology, options.streams);
+  Result<BackupTotals> totals = BackUpPartitions(folder, run, topology, options.streams);
   Result<Done> done = totals ? Result<Done>(Done{}) : totals.failure();
   if (done && !options.omits_homes) done = BackUpHomes(folder, manifest, topology);
   if (done) done = DescribeBackup(manifest, topology);
-  if (done) done = CheckForLoss(folder, run, options.retention);
+  if (done) done = CheckForLoss(run, options.accepts_loss);
   if (!done) {
     // What cannot be removed now is left to pruning.
     static_cast<void>(AbandonBackup(folder, manifest.number));
@@ -271,13 +289,18 @@ Result<BackupTotals> WriteBackup(const BackupFolder& folder, BackupRun& run,
 }
 
 // A backup that is not good must neither silence the alert nor push good ones out.
-int FollowUp(const BackupFolder& folder, const topology::Region& region, const Retention& retention,
-             bool is_good) {
+int FollowUp(const BackupFolder& folder, const topology::Topology& topology,
+             const topology::Region& region, const BackupOptions& options, bool is_good) {
+  const Retention& retention = options.retention;
   if (!is_good) {
     if (retention.IsSet()) Complain("nothing is pruned after a stale or empty backup");
     return retention.IsSet() ? kExitNo : kExitOk;
   }
-  if (const auto noted = NoteGoodBackup(region); !noted)
+  const auto is_omitted = [&](const topology::Placement& one) {
+    return options.omits_homes && IsHomeInUse(topology, one) && one.replicas.contains(region.id);
+  };
+  const auto noted = NoteGoodBackup(region, std::ranges::any_of(topology.placements, is_omitted));
+  if (!noted)
     Complain("the nodes go on reporting the age of an earlier backup: " + noted.error().message);
   return retention.IsSet() ? PruneAndReport(folder, retention) : kExitOk;
 }
@@ -292,6 +315,9 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   const topology::Topology& topology = told->everybody;
   const topology::Region* const region = RegionOrComplain(topology, named->name);
   if (region == nullptr) return kExitUsage;
+  const bool is_of_system = options.region.empty();
+  if (const auto whole = is_of_system ? RequireEveryNamespace(topology, *region) : Done{}; !whole)
+    return BackupFailed(whole.error());
   Result<BackupRun> run = PlanRun(folder, topology, region->name, options.is_full);
   if (!run) return BackupFailed(run.error());
   const Manifest& manifest = run->next;
@@ -307,9 +333,10 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest.number).c_str(),
               region->name.c_str(), FormatCount(totals->rows).c_str(),
               FormatBytes(totals->written_bytes).c_str());
-  ShowHomes(*manifest.description, region->id);
+  ShowCoverage(*manifest.description, region->id);
   if (totals->rows == 0) Complain("warning: this backup of " + region->name + " is empty");
-  return FollowUp(folder, *region, options.retention, !is_stale && totals->rows != 0);
+  const int code = FollowUp(folder, topology, *region, options, !is_stale && totals->rows != 0);
+  return is_stale && is_of_system ? kExitNo : code;
 }
 
 int RunBackupCommand(const CommonOptions& common, const BackupOptions& options) {
@@ -318,8 +345,15 @@ int RunBackupCommand(const CommonOptions& common, const BackupOptions& options) 
   const Result<BackupFolder> folder = OpenBackupPlace(options.place);
   if (!folder) return BackupFailed(folder.error());
   if (options.only_lists) return ListBackups(*folder);
-  return options.only_prunes ? OnlyPrune(*folder, options.retention, options.streams)
-                             : BackUp(common, options, *folder);
+  if (options.only_prunes) return OnlyPrune(*folder, options.retention, options.streams);
+  if (IsBucketUrl(folder->path()) && !options.place.key_file && !options.is_unencrypted) {
+    Complain(
+        "nothing is saved, because whoever can read the bucket could read all data; pass "
+        "--encryption-key FILE, or --unencrypted. A key needs a prefix without unencrypted "
+        "backups");
+    return kExitUsage;
+  }
+  return BackUp(common, options, *folder);
 }
 
 void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
@@ -331,18 +365,24 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
           "A directory or s3://BUCKET/PREFIX; only changes since its last backup are added")
       ->required();
   backup->add_option("--region,-r", options->region,
-                     "The region to back up (default: the topology's first)");
+                     "Back up what this region holds (default: the first, if it holds everything)");
   auto* full = backup->add_flag("--full", options->is_full,
                                 "Make a full backup; earlier ones can then be removed");
   backup->add_flag("--without-homes", options->omits_homes,
                    "Leave out the homes, of which each backup otherwise holds a whole snapshot");
+  auto* loss = backup->add_flag("--accept-loss", options->accepts_loss,
+                                "Save a region that has lost what its latest backup holds");
   AddStreamsOption(*backup, options->streams);
   AddPlaceOptions(*backup, options->place);
+  backup->add_flag("--unencrypted", options->is_unencrypted, "Write to a bucket without a key")
+      ->excludes("--encryption-key");
   auto* keep = backup->add_option("--keep", options->retention.count,
                                   "Then prune, but keep the latest N backups");
   auto* days = backup->add_option("--keep-days", options->retention.days,
                                   "Then prune, but keep the backups of the last N days");
-  for (CLI::Option* const rule : {keep, days}) rule->type_name("N")->check(CLI::Range(1, 100'000));
+  // A schedule must not accept a loss that nobody has seen yet.
+  for (CLI::Option* const rule : {keep, days})
+    rule->type_name("N")->check(CLI::Range(1, 100'000))->excludes(loss);
   auto* prune =
       backup->add_flag("--prune", options->only_prunes, "Only check the latest backup, and prune")
           ->excludes(full);
@@ -381,6 +421,8 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                     "Erase the keys that a home's databases have, instead of refusing");
   restore->add_flag("--undelete", options->undeletes,
                     "With --key or --namespace: also restore data deleted since the backup");
+  restore->add_flag("--force", options->forces,
+                    "Restore counters although they could then count twice");
   restore
       ->add_option("--without", options->without, "Skip a namespace that cannot be restored here")
       ->allow_extra_args(false)

@@ -12,7 +12,6 @@
 
 #include "api/restore_plan.h"
 #include "base/hash.h"
-#include "cli/admin/region_survey.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_backup.h"
@@ -22,10 +21,15 @@
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
+#include "cli/backup/saved_revocations.h"
+#include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
+#include "io/process/file_lock.h"
+#include "io/process/files.h"
 #include "io/process/memory_governor.h"
+#include "io/process/this_process.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
@@ -34,6 +38,8 @@ namespace {
 // The allocator is set up as in a server of this size. Otherwise it would give each page's buffers
 // back to the kernel, and getting them again would take a third of the CPU.
 constexpr std::uint64_t kRestoreAllocatorBytes = std::uint64_t{512} << 20;
+// The writes of another region's restore may be on their way.
+constexpr Duration kEarlierRestorePatience = std::chrono::seconds(30);
 
 struct OpenBackup {
   BackupFolder folder;
@@ -96,7 +102,8 @@ Result<Done> CheckHomes(const OpenBackup& backup) {
   return Done{};
 }
 
-void ShowSavedHomes(const BackupDescription& saved) {
+void ShowSavedParts(const BackupDescription& saved, const std::string& region_name) {
+  const RegionId region = saved.topology.FindRegion(region_name)->id;
   for (const topology::Placement& placement : saved.topology.placements) {
     const auto home = std::ranges::find(saved.homes, placement.id, &SavedHome::placement);
     if (home != saved.homes.end()) {
@@ -106,6 +113,8 @@ void ShowSavedHomes(const BackupDescription& saved) {
       std::printf("it holds nothing of home %s\n", placement.name.c_str());
     }
   }
+  for (const std::string& line : NamespacesOutside(saved.topology, region))
+    std::printf("it lacks %s\n", line.c_str());
 }
 
 // Reads all of it, and notes which namespaces it has values of.
@@ -139,7 +148,7 @@ int CheckBackup(OpenBackup& backup) {
   backup.is_empty = rows == 0;
   if (backup.is_empty)
     Complain("warning: this backup is empty; `meridian backup --list` shows all");
-  if (manifest.description) ShowSavedHomes(*manifest.description);
+  if (manifest.description) ShowSavedParts(*manifest.description, manifest.region);
   if (manifest.revoked && !manifest.revoked->empty())
     std::printf("it holds %zu revocations of tokens\n", manifest.revoked->size());
   if (rooted == 0) {
@@ -258,8 +267,8 @@ std::size_t BytesOfRows(const WholeKeys& rows) {
   return bytes;
 }
 
-int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
-                    const api::RestorePlan& plan, const topology::Topology& target) {
+int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
+                const api::RestorePlan& plan, const topology::Topology& target, bool adds) {
   options.region = target.FindRegion(plan.region)->name;
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
@@ -281,7 +290,7 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
         if (match.saved.placement != partition.placement) continue;
         const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
         if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, seen);
-        const KeyRules rules{fills || *is_new, options.is_of_keys};
+        const KeyRules rules{fills || *is_new, options.is_of_keys, adds};
         if (auto done = RestoreKeys(*session, match, rows, rules, figures); !done) return done;
       }
       return Done{};
@@ -297,14 +306,89 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
   return ReportWritten(figures);
 }
 
+// Two restores at once would both add what a counter lacks. A machine on which the lock cannot be
+// taken must still be able to restore.
+Result<io::FileLock> AwaitOtherRestores(const CommonOptions& common) {
+  const Result<std::string> file = Home(common).TopologyFile();
+  if (!file) return file.failure();
+  const std::string folder = io::EnvironmentVariable("TMPDIR").value_or("");
+  return io::FileLock::Take((folder.empty() ? "/tmp" : folder) + "/meridian-restore-" +
+                                std::to_string(HashOf(io::CanonicalPath(*file))) + ".lock",
+                            [](io::Pid) { Complain("waiting for another restore"); });
+}
+
+// The backup is compared with one region's values. So a write that the region lacks is not undone,
+// and an earlier restore that it lacks would be added to its counters once more.
+int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
+                    const OpenBackup& backup, const api::RestorePlan& plan,
+                    const topology::Topology& target) {
+  const Result<io::FileLock> lock = AwaitOtherRestores(common);
+  if (!lock) Complain("warning: run no other restore meanwhile: " + lock.error().message);
+  const bool is_shared = std::ranges::any_of(plan.matches, [&](const api::NamespaceMatch& match) {
+    return target.FindPlacement(match.target.placement)->IsShared();
+  });
+  const Duration patience = options.is_of_keys ? kCatchUpPatience : kEarlierRestorePatience;
+  const Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
+  if (backlog.IsRuledOut()) return WriteValues(common, options, backup, plan, target, true);
+  const std::string& region = target.FindRegion(plan.region)->name;
+  if (!options.is_of_keys && !options.forces) {
+    Complain("no value was written, because counters would count twice if " + region +
+             " lacks another region's restore. Start all gateways, and run this again." +
+             backlog.reasons);
+    return kExitUsage;
+  }
+  const int code = WriteValues(common, options, backup, plan, target, options.forces);
+  Complain("writes that " + region +
+           " has not received are not undone; repeat this when `meridian region check` is safe" +
+           (options.forces ? "." : ", or accept that with --force.") + backlog.reasons);
+  return code == kExitOk && !options.forces ? kExitNo : code;
+}
+
+// What a restore by writes has added to a counter is a new increment. Saved rows count beside it,
+// unless the system had them already and the restore has added only the difference.
+Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan& plan,
+                               const topology::Topology& target) {
+  const std::set<std::string> names = NamespacesRewrittenSince(target, backup.manifest.began_ms);
+  for (const api::NamespaceMatch& match : plan.matches) {
+    const auto file =
+        std::ranges::find(backup.manifest.files, match.saved.placement,
+                          [](const BackupFile& one) { return one.partition.placement; });
+    if (!names.contains(match.target.name) || file == backup.manifest.files.end()) continue;
+    FetchedFiles files(backup.folder);
+    const auto seen = SeenByChain(files, SavedPartition::Of(backup.manifest, file->partition));
+    if (!seen) return seen.failure();
+    if (!IsProvedNew(target, plan.region, file->partition, *seen)) continue;
+    return Fail(ErrorCode::kInvalidArgument,
+                "namespace " + match.target.name +
+                    " was restored into this new system by writes, so its counters would count "
+                    "twice. Restore each namespace with --namespace, or accept that with --force");
+  }
+  return Done{};
+}
+
 // This comes before the rows, so that a revoked token can never read them.
-Result<Done> RevokeAsSaved(const Manifest& manifest, const topology::Region& region) {
-  if (!manifest.revoked && UsesCredentials(region))
+Result<Done> RevokeAsSaved(const RestoreOptions& options, const Manifest& manifest,
+                           const topology::Region& region) {
+  if (!UsesCredentials(region)) return Done{};
+  const Result<TokenIds> saved = SavedRevocationsAround(options.place, manifest);
+  if (!saved) return saved.failure();
+  if (!manifest.revoked && saved->empty())
     Complain("the backup holds no revocations; if no region has kept them, rotate the credentials");
-  const auto count = RestoreRevocations(region, manifest.revoked.value_or(TokenIds()));
+  const auto count = RestoreRevocations(region, *saved);
   if (!count) return count.failure();
   if (*count != 0) std::printf("%zu tokens are revoked again\n", *count);
   return Done{};
+}
+
+// The tokens of one system mean nothing in another.
+Result<Done> RevokeInSameSystem(const RestoreOptions& options, const Manifest& manifest,
+                                const topology::Topology& target) {
+  if (manifest.system != target.system) return Done{};
+  const auto region = std::ranges::find_if(target.regions, [](const topology::Region& one) {
+    return topology::Topology::Serves(one) && IsReachable(one);
+  });
+  return RevokeAsSaved(options, manifest,
+                       region != target.regions.end() ? *region : target.regions.front());
 }
 
 int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, OpenBackup& backup) {
@@ -328,7 +412,8 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   if (!target) return BackupFailed(target.error());
   plan = PlanRegionRestore(backup.saved, *target, request);
   if (!plan) return BackupFailed(plan.error());
-  if (const auto done = RevokeAsSaved(backup.manifest, *target->FindRegion(plan->region)); !done)
+  if (const auto done = RevokeAsSaved(options, backup.manifest, *target->FindRegion(plan->region));
+      !done)
     return BackupFailed(done.error());
   const HomeRestoreTerms terms{backup.folder, backup.manifest, backup.saved, *target, options};
   CloseLostHomes(terms, plan->region);
@@ -337,6 +422,9 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   const bool is_by_rows = plan->method == api::RestoreMethod::kRows;
   if (!is_by_rows)
     std::printf("ids or partitions differ from the backup's, so its values are written by name\n");
+  const auto is_safe =
+      is_by_rows && !options.forces ? RequireNoRewrites(backup, *plan, *target) : Done{};
+  if (!is_safe) return BackupFailed(is_safe.error());
   const int code = is_by_rows ? RestoreRows(backup, *plan, *target)
                               : RestoreByWrites(common, options, backup, *plan, *target);
   if (code != kExitOk && code != kExitNo) return code;
@@ -347,10 +435,11 @@ int RestoreHome(const CommonOptions& common, const RestoreOptions& options,
                 const OpenBackup& backup, const SavedHome& home) {
   const auto target = TopologyOrComplain(common);
   if (!target) return kExitUsage;
+  if (const auto done = RevokeInSameSystem(options, backup.manifest, *target); !done)
+    return BackupFailed(done.error());
   return RestoreNamedHome({backup.folder, backup.manifest, backup.saved, *target, options}, home);
 }
 
-// The backup is compared with one region's values, so a write that the region lacks is not undone.
 int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
                      const OpenBackup& backup) {
   const auto target = TopologyOrComplain(common);
@@ -358,20 +447,9 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
-  const bool is_shared =
-      target->FindPlacement(plan->matches[0].target.placement)->replicas.size() > 1;
-  const api::Verdict verdict = is_shared
-                                   ? JudgeWithoutComparison({api::Question::kFitForClients, *target,
-                                                             plan->region, kCatchUpPatience})
-                                   : api::Verdict{};
-  const int code = RestoreByWrites(common, options, backup, *plan, *target);
-  if (code != kExitOk || verdict.safety == api::Safety::kSafe) return code;
-  std::string warning =
-      "writes that " + target->FindRegion(plan->region)->name +
-      " has not received are not undone; repeat this when `meridian region check` is safe.";
-  for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
-  Complain(warning);
-  return verdict.safety == api::Safety::kUnsafe ? kExitNo : kExitOk;
+  if (const auto done = RevokeInSameSystem(options, backup.manifest, *target); !done)
+    return BackupFailed(done.error());
+  return RestoreByWrites(common, options, backup, *plan, *target);
 }
 
 // A backup that has lost its manifest cannot be told from one that was interrupted.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "cli/transfer/mirror.h"
@@ -15,9 +16,12 @@ struct TransferRun {
   std::string description;  // A checkpoint begins with it.
   std::string checkpoint_file{};
   bool verifies = false;
-  // Returns why another region cannot take clients yet, or an empty text.
+  // Returns why the regions' replication does not allow a switch yet, or an empty text.
   std::function<std::string()> lag_elsewhere{};
 };
+
+// Returns nothing if the copy may begin, and otherwise the exit code, after telling why.
+std::optional<int> AskBeforeOverwriting(Mirror& mirror);
 
 int RunTransferOnce(Mirror& mirror, const TransferRun& run);
 // Runs until it is interrupted.
