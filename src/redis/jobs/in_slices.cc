@@ -160,7 +160,7 @@ bool RunInSlices(Call& call, std::int64_t count) {
 }
 
 api::Clear IncrementsOfString(const Database& database, Bytes key) {
-  return {{database.space, std::move(key), {}, api::CounterElement()},
+  return {{database.space, std::move(key), {.keeps_halves_apart = true}, api::CounterElement()},
           api::Kind::kCounter,
           {},
           api::kPageMax};
