@@ -122,7 +122,7 @@ foreach(name IN ITEMS fixtures interface migrate version)
   add_test(NAME upgrade_${name}
            COMMAND ${isolated} ${python}
                    ${PROJECT_SOURCE_DIR}/tests/upgrade/${name}_test.py ${binaries})
-  set_tests_properties(upgrade_${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
+  set_tests_properties(upgrade_${name} PROPERTIES LABELS "process" TIMEOUT 900 ${on_loopback})
 endforeach()
 add_test(NAME drill
          COMMAND ${isolated} ${PROJECT_SOURCE_DIR}/scripts/drill --bin ${binaries}

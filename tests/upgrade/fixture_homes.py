@@ -45,7 +45,7 @@ def topology(stored_format):
     processes = [replace(process, has_sentinel=stored_format >= 5 and not process.is_gateway)
                  for process in PROCESSES]
     return topology_text("homes", 1, processes, {"default": "policy: siblings"}, placements,
-                         namespaces, settings)
+                         namespaces, settings, merge=None)
 
 
 def overfill_cache(client, name):

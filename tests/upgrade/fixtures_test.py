@@ -55,7 +55,7 @@ class FixtureTest(unittest.TestCase):
     def start_new_system(self, topology):
         shutil.rmtree(self.folder / "data")
         (self.folder / "data").mkdir()
-        (self.folder / "topology.yaml").write_text(topology)
+        (self.folder / "topology.yaml").write_text(topology + "merge: loose\n")
         self.start_all()
 
     def start_all(self, without=()):

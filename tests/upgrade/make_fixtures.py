@@ -51,7 +51,8 @@ class Generator:
         return self.system.meridian(self.binaries, *arguments)
 
     def topology(self, epoch, processes, namespaces):
-        return topology_text("fixture", epoch, processes, namespaces, settings=self.settings)
+        return topology_text("fixture", epoch, processes, namespaces, settings=self.settings,
+                             merge=None)
 
     def clients(self, names):
         return RegionClient([self.system.endpoint(name) for name in names])

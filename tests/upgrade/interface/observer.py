@@ -93,7 +93,7 @@ class Observer:
     def _start(self) -> None:
         """The topology leaves out what it may, so that the defaults apply."""
         system = self.system
-        parts = HOME | ({"settings": list(SETTINGS)} if self._manual else {})
+        parts = HOME | ({"settings": list(SETTINGS), "merge": None} if self._manual else {})
         first, self._names["$next.yaml"] = (
             topology_text("interface", epoch, PROCESSES, namespaces, **parts).replace(", }", "}")
             for epoch, namespaces in ((1, NAMESPACES), (2, NAMESPACES | {"added": "policy: lww"})))

@@ -51,7 +51,8 @@ class Fills:
     def _start(self) -> None:
         system = self._system
         (system.folder / "topology.yaml").write_text(
-            topology_text("fills", 1, PROCESSES, {"default": "policy: lww"}, settings=SETTINGS))
+            topology_text("fills", 1, PROCESSES, {"default": "policy: lww"}, settings=SETTINGS,
+                          merge=None))
         system.create_secret()
         system.start(self._old, system.processes)
         self._await_whole(PROCESSES)

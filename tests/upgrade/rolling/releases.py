@@ -27,7 +27,7 @@ PREVIOUS = "0.5"
 OLDEST_RUN_FORMAT = 3
 NEWEST_FORMAT = 6
 # Scripts finalize an upgrade with these arguments of `meridian`.
-FINALIZE = ("upgrade", "finalize")
+FINALIZE = ("upgrade", "finalize", "--yes")
 # Every earlier release can read a topology with these settings.
 SETTINGS = ("partitions: 16",)
 # The C++ client as the conformance suite drives it. No package has it.

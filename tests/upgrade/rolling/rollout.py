@@ -103,7 +103,8 @@ class Rollout:
             placements.append(CACHE_PLACEMENT)
             namespaces.append(CACHE_NAMESPACE)
             settings += FORMAT5_SETTINGS
-        return topology_text("upgrade", 1, PROCESSES, NAMESPACES, placements, namespaces, settings)
+        return topology_text("upgrade", 1, PROCESSES, NAMESPACES, placements, namespaces, settings,
+                             merge=None)
 
     def _start_old_system(self, with_credentials: bool) -> None:
         system = self.system
