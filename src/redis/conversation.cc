@@ -208,7 +208,12 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
                                 (call.database.is_home || !call.database.is_linearizable) &&
                                 !multi_.is_watching();
   if (const std::string objection = ObjectionTo(call, command); !objection.empty()) {
-    call.reply.Error(objection);
+    // A client may not look at this error, so its EXEC fails as after a WATCH without an answer.
+    const bool watches = call.command != nullptr && call.command->multi_role == MultiRole::kWatch;
+    if (watches && !IsStranger() && !multi_.queued_commands() &&
+        SuitsArity(*call.command, call.words.size()))
+      multi_.Admit(call);
+    call.Fail(objection);
     multi_.Spoil();
     call.is_done = true;
     return ReportRejected(call);

@@ -64,6 +64,13 @@ TEST_F(MergeRefusalsTest, ARefusedCommandAbortsItsTransaction) {
   EXPECT_EQ(Say("GET k"), kNone);
 }
 
+TEST_F(MergeRefusalsTest, ATransactionDoesNotRunWithoutItsRefusedWatch) {
+  const Bytes transaction = "MULTI\r\nSET k 1\r\nEXEC";
+  EXPECT_THAT(Say("WATCH k\r\n" + transaction), testing::EndsWith("*-1\r\n"));
+  EXPECT_EQ(Say("GET k"), kNone);
+  EXPECT_THAT(Say(transaction), testing::EndsWith("*1\r\n" + kOk));
+}
+
 TEST_F(MergeRefusalsTest, AScriptMayOnlyReadEvenIfItCatchesTheError) {
   Say("SET k 1");
   EXPECT_EQ(Say("EVAL \"return redis.call('get', KEYS[1])\" 1 k"), Text("1"));
