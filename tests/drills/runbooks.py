@@ -185,6 +185,8 @@ class Operator:
     def restore(self, region: str, due: Sequence[Write]) -> None:
         """Its gateways must be down, so that only the backup can have brought the writes."""
         self.run("restore", f"backups/{region}")
+        # Without its gateways, it shows what it holds only if it is forced to.
+        self.run("region", "undrain", "--force", region)
         require_held(self.reader(region), due, f"the backup of {region} was restored")
 
     def use_file(self, text: str) -> None:

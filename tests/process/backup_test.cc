@@ -68,6 +68,8 @@ TEST_F(BackupAndFeedTest, AWipedRegionIsRestoredAndIsSentOnlyWhatHasChanged) {
   }
   ASSERT_TRUE(cluster_.Up());
   Do("restore saved");
+  EXPECT_EQ(cluster_.Get("eu-west", "gone").status, 503) << "it may have been deleted since";
+  Do("region undrain --force eu-west");
   EXPECT_EQ(cluster_.Get("eu-west", "gone").status, 200) << "as of the backup";
   Do("dev heal us-east eu-west");
   AwaitEqual();

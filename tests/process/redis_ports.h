@@ -28,7 +28,8 @@ class RedisPorts {
       with_ports += text.substr(at, behind - at) + ", redis: " + std::to_string(PortOf(++nodes_));
       at = behind;
     }
-    std::ofstream(cluster.topology_file()) << with_ports + text.substr(at) + settings;
+    std::ofstream(cluster.topology_file())
+        << with_ports + text.substr(at) + "merge: loose\n" + settings;
   }
 
   // The nodes of us-east are 1 to 3, those of eu-west 4 to 6.

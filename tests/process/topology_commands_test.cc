@@ -22,7 +22,7 @@ class TopologyCommandsTest : public ::testing::Test {
  protected:
   // The file has no epoch. Only eu-west holds `patients`, and only us-east-1 serves Redis.
   void SetUp() override {
-    Edit("epoch: 1\n", "# ours\n");
+    Edit("epoch: 1\n", "# ours\nmerge: loose\n");
     Edit("us-east: 3, eu-west: 3\\}\\}",
          "us-east: 1, eu-west: 1}}\n  europe: {id: 2, replicas: {eu-west: 1}, restricted: true}");
     Edit("(us-east-1: .*)weight: 100", "$1redis: " + RedisPort());
