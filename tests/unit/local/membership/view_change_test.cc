@@ -181,7 +181,7 @@ TEST_F(ViewChangeTest, LinksAreRefusedUntilTheUpgradeIsFinalized) {
   topology::Topology next = ViewChangeRing::WithNodes(3, 2);
   next.links = {{{1}, {2}, 0, true}};
   const auto apply_in = [&](Format format) {
-    ring.members.at(1).view_change->ProposeFormat(ring.now, format);
+    ring.members.at(1).view_change->ProposeFormat(ring.now, format, false);
     ring.Settle(1);
     ring.Run();
     ring.Apply(1, next, 2);
