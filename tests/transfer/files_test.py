@@ -115,7 +115,7 @@ class FilesTest(SandboxTest):
             f"meridian status -t '{name}'",
             f"meridiand --topology '{name}' --name a --data d",
             f"meridiand --topology 'missing{name}' --name a --data d",
-            f"meridiand --topology t --name a --data d '{name}'",
+            f"meridiand --topology t --name a --data d '--{name}'",
         ):
             with self.subTest(line=line):
                 shown = self.shell(line, None)
