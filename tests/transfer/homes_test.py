@@ -198,6 +198,7 @@ class HomesTest(SandboxTest):
         self.shell("meridian dev kill us-east-1")
         shutil.rmtree(self.folder / "home/data/us-east-1")
         self.shell(start_again)
+        self.shell("meridian home give-up queues --yes")
         home.many([("RPUSH", "jobs", "new"), *[("SET", n, n) for n in range(100)]])
         signal_followers(signal.SIGCONT)
         for follower, copy, log in zip(followers, copies, ("eu-west", "us-east"), strict=True):

@@ -109,8 +109,11 @@ Result<Done> MayUseData(const Sandbox& wanted) {
   const auto has_data = [&](const ProcessSpec& process) {
     return io::FileExists(wanted.home().DataOf(process.name));
   };
+  const auto has_home = [](const topology::Topology& topology) {
+    return std::ranges::any_of(topology.placements, &topology::Placement::IsHome);
+  };
   if (!had || had->system == wanted.topology().system ||
-      had->UsesFormat4() == wanted.topology().UsesFormat4() ||
+      has_home(*had) == has_home(wanted.topology()) ||
       std::ranges::none_of(wanted.processes(), has_data)) {
     return Done{};
   }
