@@ -97,7 +97,7 @@ class ClosedHomeTest(SandboxTest):
         wait_until(lambda: closed in self.shell("meridian status", None), "status to tell")
         rivals = [self.connect(7131), self.connect(7231)]
         for rival in rivals:
-            self.assertIn("ERR namespace 'db0' is closed", str(rival("SETNX", "lock", "bob")))
+            self.assertIn("ERR namespace 'db0' is closed", repr(rival.call("SETNX", "lock", "bob")))
         self.says("meridian status", 1, f"problem: {closed}")
         self.assertNotIn("queues serves", self.shell("meridian status", None))
         self.says("meridian region check us-east --wait 60", 1, closed)

@@ -203,6 +203,8 @@ class FailoverTest(HomeCase):
 
 
 class WithoutAHomeTest(HomeCase):
+    settings = (*HomeCase.settings, "pubsub: regional")
+
     def test_the_advised_lines_and_global_pubsub_work_when_applied(self):
         self.start_system([1, 1], options=NEAR_WAN)
         near = self.client("us-east-1", 1)
@@ -215,7 +217,7 @@ class WithoutAHomeTest(HomeCase):
         text = (self.folder / "topology.yaml").read_text().replace("epoch: 1", "epoch: 2")
         text = text.replace("placements:\n", f"placements:\n  {placement}\n")
         text = text.replace("namespaces:\n", f"namespaces:\n  {namespace}\n")
-        (self.folder / "next.yaml").write_text(text + "pubsub: global\n")
+        (self.folder / "next.yaml").write_text(text.replace("regional", "global"))
         self.shell("meridian topology apply next.yaml --version 2 --watch")
         database = int(re.search(r"database: (\d+)", namespace)[1])
         self.assertEqual(eventually(lambda: self.client("us-east-1", database)("LPUSH", "mail", 7)),

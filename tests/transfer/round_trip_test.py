@@ -110,6 +110,17 @@ class RoundTripTest(SandboxTest):
         self.assertIn("1 keys were not restored", told)
         self.assert_holds(region, wanted, (b"large",))
 
+    def test_a_counter_without_a_value_is_kept_or_corrected(self) -> None:
+        self.sandbox()
+        region = self.connect(7131)
+        for key in "same", "changed":
+            region.many([("INCRBY", key, 5), ("HINCRBY", f"hash-{key}", "field", 5)])
+        wanted = contents(region)
+        self.shell("meridian backup saved")
+        region.many([("INCR", "changed"), ("HINCRBY", "hash-changed", "field", 1)])
+        self.assertIn("2 rewritten, 2 unchanged", self.shell("meridian restore saved -n cache"))
+        self.assertEqual(contents(region), wanted)
+
     def test_a_deleted_hyperloglog_joins_what_was_added_since(self) -> None:
         self.sandbox()
         region = self.connect(7131)

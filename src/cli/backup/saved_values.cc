@@ -50,7 +50,10 @@ void PairHalves(std::vector<SavedValue>& all) {
         one.is_counter ? registers.find({one.on.key, OtherHalfOf(one).element}) : registers.end();
     if (half != registers.end()) all[half->second].on.options.keeps_halves_apart = true;
   }
-  for (SavedValue& one : all) one.on.options.keeps_halves_apart |= one.is_counter || one.other_half;
+  for (SavedValue& one : all) {
+    one.on.options.keeps_halves_apart |= one.is_counter || one.other_half;
+    if (one.other_half) all[*one.other_half].on.options.keeps_halves_apart = true;
+  }
 }
 
 // Plain increments are integers and take no TTL of a field. Where a counter needs more, it becomes
