@@ -269,14 +269,15 @@ TEST_F(SequencerOfFiveNodesTest, ANodeCutOffFromTheSequencerGoesThroughTheNextPr
   EXPECT_EQ(CountOf(b_, "batches"), 0U);
 }
 
-TEST_F(SequencerOfFiveNodesTest, WithoutAMajorityOnlyPlainCommandsFallBack) {
+TEST_F(SequencerOfFiveNodesTest, WithoutAMajorityOnlyReadsFallBack) {
   for (const ProcessId node : {a_, b_}) s_.Crash(node);
   s_.RunFor(seconds(15));
   const auto say = [&](const RedisWords& words) {
     return AwaitRedis(s_, BeginRedis(s_, c_, words, false));
   };
   EXPECT_THAT(Say(c_, {"SET", "x", "refused"}), StartsWith("-ERR 1 of the key's replicas"));
-  EXPECT_EQ(say({"SET", "x", "sloppy"}), "+OK\r\n");
+  EXPECT_THAT(say({"SET", "x", "refused"}), StartsWith("-ERR 1 of the key's replicas"));
+  ASSERT_EQ(s_.Put(c_, "x", "sloppy", {.space = "last"}).status, api::Status::kOk);
   EXPECT_EQ(say({"GET", "x"}), Bulk("sloppy"));
   EXPECT_THAT(say({"INCR", "n"}), StartsWith("-ERR 1 of the key's replicas"));
 }

@@ -3,6 +3,7 @@
 #include "base/codec.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
+#include "topology/merge_settings.h"
 #include "topology/view.h"
 
 namespace meridian::sim {
@@ -34,6 +35,7 @@ void EpochChecker::OnApplied(ProcessId process, const WriteBatch& batch) {
     const std::string name = "view " + std::to_string(view.number) + " at " + ToString(process);
     topology::Layout limited = view.layout;  // Each region does this when its format is raised.
     limited.LimitFallbacks();
+    if (stored.epoch == 1) topology::MarkUndecided({}, limited.topology);
     const std::uint64_t layout = HashOf(Encode(limited));
     if (layouts_.emplace(stored.epoch, layout).first->second != layout) {
       violations_.Add(name + " has another layout of epoch " + std::to_string(stored.epoch) +
