@@ -8,7 +8,7 @@ import unittest
 
 from tests.harness import ROOT
 from tests.harness.case import SandboxTest
-from tests.harness.checks import eventually
+from tests.harness.checks import eventually, wait_until
 from tests.harness.resp import Connection, Many
 
 SOURCE, BACK = "redis://127.0.0.1:7390", "redis://127.0.0.1:7391"
@@ -198,6 +198,7 @@ class HomesTest(SandboxTest):
         self.shell("meridian dev kill us-east-1")
         shutil.rmtree(self.folder / "home/data/us-east-1")
         self.shell(start_again)
+        wait_until(lambda: "give-up" in self.shell("meridian home status", None), "it to close")
         self.shell("meridian home give-up queues --yes")
         home.many([("RPUSH", "jobs", "new"), *[("SET", n, n) for n in range(100)]])
         signal_followers(signal.SIGCONT)

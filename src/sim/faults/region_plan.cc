@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "topology/merge_settings.h"
+#include "topology/merged_databases.h"
 #include "topology/region_change.h"
 #include "topology/topology_writer.h"
 
@@ -23,6 +25,21 @@ topology::Topology WithComer(const SimCluster& cluster, RegionId comer) {
   for (topology::Placement& placement : next.placements) {
     const auto& copies = cluster.topology().FindPlacement(placement.id)->replicas;
     if (const auto at = copies.find(comer); at != copies.end()) placement.replicas.insert(*at);
+  }
+  return next;
+}
+
+// A system with Redis ports takes a region only once its file says how keys merge, and the file
+// can say so only after an upgrade is finalized. Until then, this asks for that and returns
+// nothing.
+std::optional<topology::Topology> WithChoiceOfMerge(SimCluster& cluster, topology::Topology next) {
+  if (!topology::HasRedisPort(next)) return next;
+  if (!cluster.ring({1}).Supports(Capability::kMergeChoice)) {
+    cluster.Ask(cluster.nodes().front(), api::FinalizeUpgrade{}, [](const api::ClientAnswer&) {});
+    return std::nullopt;
+  }
+  for (topology::Namespace& space : next.namespaces) {
+    if (topology::IsMergedDatabase(next, space)) space.merge = topology::Merge::kLoose;
   }
   return next;
 }
@@ -114,7 +131,7 @@ RegionPlan::Phase RegionPlan::Next() {
 RegionPlan::Phase RegionPlan::Come() {
   if (cluster_.ring({1}).topology().FindRegion(comer_) == nullptr) {
     if (!held_elsewhere_) held_elsewhere_ = HeldBy(cluster_, {1});
-    Apply(WithComer(cluster_, comer_));
+    if (auto next = WithChoiceOfMerge(cluster_, WithComer(cluster_, comer_))) Apply(*next);
     return Phase::kComing;
   }
   const topology::Ring& ring = cluster_.ring(comer_);
