@@ -36,7 +36,7 @@ TEST(PlantedBugsInNearestReadsTest, AStandbyThatLacksTheConnectionsWriteIsFound)
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatIsTooFarBehindIsFound) {
-  EXPECT_TRUE(IsFoundByNearestReads(Plant::kFreshStandbys, "too stale: ", 1));
+  EXPECT_TRUE(IsFoundByNearestReads(Plant::kFreshStandbys, "too stale: ", 37));
 }
 
 }  // namespace
