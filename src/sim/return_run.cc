@@ -100,6 +100,7 @@ class ReturnRun {
     auto disks = static_cast<Disks>(random_.Below(3));
     if (disks == Disks::kSnapshots && region.id == RegionId{1}) disks = Disks::kEmpty;
     std::vector<ProcessId> nodes;
+    nodes.reserve(region.nodes.size());
     for (const topology::Node& node : region.nodes)
       nodes.push_back(NodeProcess(region.id, node.id));
     for (const ProcessId node : nodes) {

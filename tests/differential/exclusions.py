@@ -133,7 +133,8 @@ def scan_among_others(step):
 
 
 WITHOUT_A_HOME = {
-    command_needs_one_slot: 'Commands: renames, copies, stores and their like take "keys of one slot".',
+    command_needs_one_slot: 'Commands: renames, copies, stores and their like take "keys of one '
+                            'slot".',
     script_leaves_its_slot: 'Scripts: "A script that uses another slot ... is aborted".',
     watch_leaves_its_slot: 'Transactions: with WATCH, a cross-slot MULTI "fails with CROSSSLOT".',
     listing_in_transaction: 'Transactions: "Commands without keys ... run after it", and a script '

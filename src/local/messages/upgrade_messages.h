@@ -16,6 +16,7 @@ namespace meridian::local {
 struct FormatNotice {
   static constexpr std::uint8_t kNumber = 116;
   static constexpr Needs kNeeds{};
+  static constexpr unsigned kNewSystem = 128;
 
   Format format = kNoFormat;
   bool wants_answer = false;
@@ -25,7 +26,6 @@ struct FormatNotice {
   // The flag shares the format's byte, which any release takes for a format that it lacks.
   template <class Archive>
   void serialize(Archive& archive) {
-    constexpr unsigned kNewSystem = 128;
     const auto own = static_cast<Format>(format + (is_new_system ? kNewSystem : 0U));
     Format both = own;
     archive(both, wants_answer);
