@@ -41,7 +41,9 @@ std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const 
   Limit(request, clear.kind == api::Kind::kCounter
                      ? RowsOfCounter(request)
                      : types::RowsOf(clear.kind, request.what.row.element));
-  request.rows_max = std::min(IsOne(request) ? first_cells_ + 1 : kRowsAtOnce, clear.limit);
+  // A field's value lies before its cells, and so do the value and the header of a counter.
+  const std::uint32_t first_rows = first_cells_ + (clear.kind == api::Kind::kCounter ? 3 : 1);
+  request.rows_max = std::min(IsOne(request) ? first_rows : kRowsAtOnce, clear.limit);
   request.clears = request.sees = true;
   request.kind = clear.kind;
   if (clear.after.empty()) return std::nullopt;

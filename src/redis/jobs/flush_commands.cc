@@ -49,15 +49,14 @@ void GoOnFlushing(Call& call, FlushPlace place) {
   call.Ask(std::move(waits), [place](Call& held) { FlushOn(held, place); });
 }
 
-// Such a key is a counter with very many ids.
-void DeleteInParts(Call& call, FlushPlace place, std::vector<Bytes> words) {
+// Such a key has a counter or a field with very many ids.
+void DeleteInParts(Call& call, const FlushPlace& place, const std::vector<Bytes>& words) {
   if (call.around->on_fallback) call.around->on_fallback(Fallback::kTooLarge);
-  api::Clear increments = IncrementsOfString(place.left.back(), words[1]);
-  DeleteIncrements(call, std::move(increments),
-                   [place = std::move(place), words = std::move(words)](Call& cleared) {
-                     cleared.Ask({TransactOf(place.left.back().space, {.commands = {words}})},
-                                 [place](Call& deleted) { GoOnFlushing(deleted, place); });
-                   });
+  const auto delete_rest = [place, words](Call& cleared) {
+    cleared.Ask({TransactOf(place.left.back().space, {.commands = {words}})},
+                [place](Call& deleted) { GoOnFlushing(deleted, place); });
+  };
+  DeleteIncrementsOfKey(call, place.left.back(), words[1], delete_rest);
 }
 
 void OnDeleted(Call& call, FlushPlace place, const Deletes& deletes) {
@@ -70,7 +69,7 @@ void OnDeleted(Call& call, FlushPlace place, const Deletes& deletes) {
       continue;
     }
     if (is_too_large && !place.left.back().is_linearizable) {
-      return DeleteInParts(call, std::move(place), deletes[i]);
+      return DeleteInParts(call, place, deletes[i]);
     }
     if (api::HasFailed(answer.status)) return call.FailWith(answer);
     const std::vector<Bytes> replies = ResultIn(answer).replies;

@@ -55,6 +55,25 @@ std::int64_t NumberInFirstLine(const Bytes& reply) {
   return IntegerIn(reply.substr(1, reply.find('\r') - 1)).value_or(0);
 }
 
+api::Clear ClearOf(const Database& database, const Bytes& key, api::Kind kind, Bytes element) {
+  return {{database.space, key, {.keeps_halves_apart = true}, std::move(element)},
+          kind,
+          {},
+          api::kPageMax};
+}
+
+// Deletes page by page, and then goes on. A request that fails ends the call.
+void DeleteIncrements(Call& call, api::Clear first_page, Call::Then then) {
+  call.takes_failures = false;
+  call.Ask({first_page}, [next = first_page, then = std::move(then)](Call& asked) mutable {
+    const std::vector<Bytes>& values = asked.answers[0].values;
+    auto cleared = Decode<api::Cleared>(values.empty() ? ByteView() : values[0]);
+    if (!cleared || cleared->next.empty()) return then(asked);
+    next.after = std::move(cleared->next);
+    DeleteIncrements(asked, std::move(next), std::move(then));
+  });
+}
+
 class SlicedCommand : public std::enable_shared_from_this<SlicedCommand> {
  public:
   SlicedCommand(std::size_t first, std::size_t words_per_item, std::int64_t count)
@@ -102,14 +121,12 @@ class SlicedCommand : public std::enable_shared_from_this<SlicedCommand> {
 
   void DeleteIncrementsOfItem(Call& call) {
     const Bytes& item = call.words[next_];
-    api::Clear clear = IncrementsOfString(call.database, first_ == 1 ? item : call.words[1]);
-    if (first_ != 1) {
-      clear.kind = types::KindOf(Shape::kHash);
-      clear.element = api::ElementOfName(clear.kind, item);
-    }
+    const auto go_on = [self = shared_from_this()](Call& cleared) { self->Send(cleared); };
     has_deleted_increments_ = true;
-    DeleteIncrements(call, std::move(clear),
-                     [self = shared_from_this()](Call& cleared) { self->Send(cleared); });
+    if (first_ == 1) return DeleteIncrementsOfKey(call, call.database, item, go_on);
+    const api::Kind hash = types::KindOf(Shape::kHash);
+    DeleteIncrements(
+        call, ClearOf(call.database, call.words[1], hash, api::ElementOfName(hash, item)), go_on);
   }
 
   const std::size_t first_;  // Each slice repeats the words before this one.
@@ -159,22 +176,11 @@ bool RunInSlices(Call& call, std::int64_t count) {
   return true;
 }
 
-api::Clear IncrementsOfString(const Database& database, Bytes key) {
-  return {{database.space, std::move(key), {.keeps_halves_apart = true}, api::CounterElement()},
-          api::Kind::kCounter,
-          {},
-          api::kPageMax};
-}
-
-void DeleteIncrements(Call& call, api::Clear first_page, Call::Then then) {
-  call.takes_failures = false;
-  call.Ask({first_page}, [next = first_page, then = std::move(then)](Call& asked) mutable {
-    const std::vector<Bytes>& values = asked.answers[0].values;
-    auto cleared = Decode<api::Cleared>(values.empty() ? ByteView() : values[0]);
-    if (!cleared || cleared->next.empty()) return then(asked);
-    next.after = std::move(cleared->next);
-    DeleteIncrements(asked, std::move(next), std::move(then));
-  });
+void DeleteIncrementsOfKey(Call& call, const Database& database, const Bytes& key,
+                           Call::Then then) {
+  DeleteIncrements(call, ClearOf(database, key, api::Kind::kCounter, api::CounterElement()),
+                   [hash = ClearOf(database, key, types::KindOf(Shape::kHash), {}),
+                    then = std::move(then)](Call& next) { DeleteIncrements(next, hash, then); });
 }
 
 }  // namespace meridian::redis

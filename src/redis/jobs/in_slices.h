@@ -18,10 +18,8 @@ namespace meridian::redis {
 // by itself. Keys of one slot must be neighbours. `count` is added to a reply that is a number.
 bool RunInSlices(Call& call, std::int64_t count = 0);
 
-// Deletes the increments of a counter or a field page by page, and then goes on. A step
-// cannot do that if very many of them have ids. A request that fails ends the call.
-void DeleteIncrements(Call& call, api::Clear first_page, Call::Then then);
-// Returns the first page of that for the counter of a string.
-api::Clear IncrementsOfString(const Database& database, Bytes key);
+// Deletes the counter of a string and all fields of a hash page by page, and then goes on. A step
+// cannot do that if very many increments have ids. A request that fails ends the call.
+void DeleteIncrementsOfKey(Call& call, const Database& database, const Bytes& key, Call::Then then);
 
 }  // namespace meridian::redis

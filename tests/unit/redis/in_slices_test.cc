@@ -76,16 +76,27 @@ TEST_F(LargeWritesTest, AMemberThatLeavesTheRangeBetweenTwoSlicesStays) {
   EXPECT_EQ(Say("ZRANGE z 0 -1"), Texts({"04000"}));
 }
 
-TEST_F(LargeWritesTest, ACounterWithVeryManyIdsIsDeletedButNotOverwritten) {
+template <class Node>
+void AddVeryManyIds(Node& node, const Bytes& key, const Bytes& element) {
   for (int i = 0; i < 20'100; i += 100) {
     std::vector<Request> increments;
     for (int id = i; id < i + 100; ++id) {
-      const api::Increment once{
-          {"first", "n", {}, api::CounterElement()}, 1, "0." + std::to_string(id), 1, 1};
+      const api::Increment once{{"first", key, {}, element}, 1, "0." + std::to_string(id), 1, 1};
       increments.push_back({{increments.size()}, {}, api::ExchangeOf(once, 0)});
     }
     node.AnswerAll(increments);
   }
+}
+
+TEST_F(LargeWritesTest, AHashWithVeryManyIdsInAFieldIsDeleted) {
+  Say("HSET h a 1 z 1");
+  AddVeryManyIds(node, "h", api::ElementOfName(types::KindOf(Shape::kHash), "f"));
+  EXPECT_EQ(Say("DEL h none"), Number(1));
+  EXPECT_EQ(Say("EXISTS h"), Number(0));
+}
+
+TEST_F(LargeWritesTest, ACounterWithVeryManyIdsIsDeletedButNotOverwritten) {
+  AddVeryManyIds(node, "n", api::CounterElement());
   Say("SET other 1");
   EXPECT_THAT(Say("SET n 7"), testing::StartsWith("-ERR an atomic transaction"));
   EXPECT_EQ(Say("GET n"), Text("20100"));
