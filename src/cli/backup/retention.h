@@ -12,7 +12,8 @@
 
 namespace meridian::cli {
 
-// A backup stays if either rule keeps it. The latest always does.
+// A backup stays if either rule keeps it. The latest always does, and so does the latest that holds
+// each home.
 struct Retention {
   std::uint32_t count = 0;  // So many of the latest stay.
   std::uint32_t days = 0;   // Each stays that was the latest at some time in so many days.

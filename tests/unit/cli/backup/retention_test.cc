@@ -124,6 +124,25 @@ TEST_F(RetentionTest, EitherRuleKeepsABackup) {
   EXPECT_THAT(Numbers(), ElementsAre(9));
 }
 
+TEST_F(RetentionTest, BackupsWithoutAHomeDoNotPushOutTheLastOneThatHasIt) {
+  next_.description->topology =
+      OrStop(LoadTopology(MERIDIAN_SOURCE_DIR "/config/topologies/one-region.yaml"));
+  const auto& placements = next_.description->topology.placements;
+  const SavedHome home{std::ranges::find_if(placements, &topology::Placement::IsHome)->id};
+  const auto back_up = [&](int times, const std::vector<SavedHome>& homes) {
+    next_.description->homes = homes;
+    while (times-- > 0) BackUp(std::chrono::days(1));
+  };
+  back_up(2, {home});
+  back_up(4, {});
+  OrStop(PruneBackups(folder_, {2, 0}, now_));
+  EXPECT_THAT(Numbers(), testing::ElementsAre(2, 5, 6));
+  for (const std::string& name : NeededFiles()) EXPECT_TRUE(store_->files.contains(name)) << name;
+  back_up(1, {home});
+  OrStop(PruneBackups(folder_, {2, 0}, now_));
+  EXPECT_THAT(Numbers(), testing::ElementsAre(6, 7));
+}
+
 TEST_F(RetentionTest, ItSparesARunningBackupAndTheFilesOfOthers) {
   for (int day = 0; day < 2; ++day) BackUp(std::chrono::days(1));
   const std::vector<std::string> spared = {"1/notes.txt", "1/dump.zst", "01/manifest", "3/1-0.zst"};
