@@ -211,12 +211,13 @@ std::string LagOfOtherRegions(const topology::Topology& topology, RegionId own,
   return {};
 }
 
-// Returns why the region lacks writes that an export is to copy, or an empty text.
-std::string LagOfExportedRegion(const topology::Topology& topology, const topology::Region& region,
-                                const MirrorOptions& options) {
+// Returns why the region lacks writes to the databases of a copy, or an empty text.
+std::string LagOfOwnRegion(const topology::Topology& topology, const topology::Region& region,
+                           const MirrorOptions& options, bool exports) {
   const auto spaces = RedisNamespacesOf(topology);
   const auto is_merged = [&](const auto& pair) {
-    return topology.FindPlacement(spaces.at(pair.first)->placement)->IsShared();
+    const std::optional<std::uint32_t> number = exports ? pair.first : pair.second;
+    return number && topology.FindPlacement(spaces.at(*number)->placement)->IsShared();
   };
   if (std::ranges::none_of(options.databases, is_merged)) return {};
   const Backlog backlog = BacklogOf(topology, region.id, kCatchUpPatience);
@@ -283,16 +284,18 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
     is_partial = TellUnexported(*topology, *region, arguments, *options);
     // A follower could never say that it is safe to switch.
     if (is_partial && arguments.follows) return Complain("nothing was done"), kExitUsage;
-    run.lag_elsewhere = [&] { return LagOfExportedRegion(*topology, *region, *options); };
-    if (const std::string lag = arguments.follows ? "" : run.lag_elsewhere(); !lag.empty()) {
-      Complain("keys may be missing or old: " + lag);
+    run.lag_elsewhere = [&] { return LagOfOwnRegion(*topology, *region, *options, true); };
+    if (const std::string why = arguments.follows ? "" : run.lag_elsewhere(); !why.empty()) {
+      Complain("keys may be missing or old: " + why);
       is_partial = true;
     }
   } else {
     for (const std::string& line : LeftBehindIn(source, dump != nullptr)) Complain(Escaped(line));
     run.lag_elsewhere = [&] { return LagOfOtherRegions(*topology, region->id, *options, mirror); };
   }
-  if (const std::optional<int> refused = AskBeforeOverwriting(mirror)) return *refused;
+  const bool may_miss_keys = !arguments.exports && !options->has_consent;
+  const std::string lag = may_miss_keys ? LagOfOwnRegion(*topology, *region, *options, false) : "";
+  if (const std::optional<int> refused = AskBeforeOverwriting(mirror, lag)) return *refused;
   TrackingWatch watch(source);
   const int code =
       arguments.follows ? RunTransferFollowing(mirror, watch, run) : RunTransferOnce(mirror, run);

@@ -235,15 +235,18 @@ class FollowRun {
 
 }  // namespace
 
-std::optional<int> AskBeforeOverwriting(Mirror& mirror) {
+std::optional<int> AskBeforeOverwriting(Mirror& mirror, const std::string& lag) {
   static constexpr std::size_t kRisksCounted = 10'000;
   static constexpr std::size_t kRisksShown = 10;
   const auto keys = mirror.KeysAtRisk(kRisksCounted);
   if (!keys) return FailTransfer(mirror, keys.error());
-  if (keys->empty()) return std::nullopt;
-  std::vector<std::string> risks = {(keys->size() < kRisksCounted ? "" : "at least ") +
-                                    FormatCount(keys->size()) +
-                                    " keys of the target are overwritten or deleted, such as:"};
+  if (keys->empty() && lag.empty()) return std::nullopt;
+  std::vector<std::string> risks;
+  if (!lag.empty()) risks.push_back("keys that other regions wrote may be overwritten: " + lag);
+  if (!keys->empty()) {
+    risks.push_back((keys->size() < kRisksCounted ? "" : "at least ") + FormatCount(keys->size()) +
+                    " keys of the target are overwritten or deleted, such as:");
+  }
   for (const auto& [key, problem] : *keys) {
     if (risks.size() > kRisksShown) break;
     risks.push_back("database " + std::to_string(key.first) + ", key " + Escaped(key.second) +

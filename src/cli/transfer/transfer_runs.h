@@ -20,8 +20,9 @@ struct TransferRun {
   std::function<std::string()> lag_elsewhere{};
 };
 
-// Returns nothing if the copy may begin, and otherwise the exit code, after telling why.
-std::optional<int> AskBeforeOverwriting(Mirror& mirror);
+// Returns nothing if the copy may begin, and otherwise the exit code, after telling why. `lag`
+// says why the target cannot show all of its keys, or is empty.
+std::optional<int> AskBeforeOverwriting(Mirror& mirror, const std::string& lag);
 
 int RunTransferOnce(Mirror& mirror, const TransferRun& run);
 // Runs until it is interrupted.
