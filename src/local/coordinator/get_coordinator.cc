@@ -69,7 +69,7 @@ void GetCoordinator::Rehearse(const GetOrder& order, Token token) {
 // Most values are no numbers, and a get of one reads nothing else.
 bool GetCoordinator::AsksIncrements(IncrementsWanted wanted, ByteView element,
                                     const crdt::Row& own) const {
-  return wanted == IncrementsWanted::kAlways ||
+  return wanted >= IncrementsWanted::kAlways ||
          (wanted == IncrementsWanted::kBesideNumber &&
           IsOpenToIncrements(element, own, replica_.summaries().NowMs()));
 }
@@ -85,7 +85,9 @@ void GetCoordinator::ReadOwn(PendingGet& get) {
     std::optional<crdt::Row> own = replica_.TryRead(key, get.token);
     if (!own) return;
     get.asks_increments = AsksIncrements(get.increments, key.element, *own);
-    get.outcome.may_have_increments |= get.asks_increments && MayHoldIncrements(replica_, key);
+    get.outcome.may_have_increments |=
+        get.asks_increments &&
+        MayHoldIncrements(replica_, key, get.increments == IncrementsWanted::kForDelete);
     Record(get, self(), std::move(*own));
     return;
   }

@@ -3,11 +3,18 @@
 #include "crdt/types/counter.h"
 #include "topology/databases.h"
 #include "types/entry_reader.h"
+#include "types/key_view.h"
 
 namespace meridian::local {
 namespace {
 
 constexpr std::size_t kDeletedCellsLookedAt = 32;
+
+bool TimesNewCounter(const crdt::Row& header, std::uint64_t now_ms) {
+  types::KeyView view(crdt::Policy::kLww, now_ms);
+  view.SetHeader(crdt::Kind::kCounter, header);
+  return view.TtlMsOfEmpty(crdt::Kind::kCounter) != 0;
+}
 
 }  // namespace
 
@@ -19,7 +26,7 @@ bool JoinsIncrements(const topology::Ring& ring, NamespaceId space) {
 
 // The cache remembers that a key has no elements at all, so the key's own counter is looked for
 // among all of them. Only headers come before it.
-bool MayHoldIncrements(Replica& replica, const crdt::RowKey& key) {
+bool MayHoldIncrements(Replica& replica, const crdt::RowKey& key, bool counts_ttl) {
   const bool is_field = !key.element.empty();
   const types::ElementRange cells = types::CellsOf(is_field ? key.element : crdt::CounterElement());
   Bytes start = crdt::StorageKey(key);
@@ -28,6 +35,11 @@ bool MayHoldIncrements(Replica& replica, const crdt::RowKey& key) {
   std::size_t deleted = 0;
   const auto look = [&](const Entry& entry) {
     const ByteView element = entry.key.substr(start.size());
+    if (counts_ttl && crdt::KindOfLife(element) == crdt::Kind::kCounter) {
+      may_hold = TimesNewCounter(replica.Decoded(entry.key, entry.value).value_or(crdt::Row{}),
+                                 replica.summaries().NowMs());
+      return !may_hold;
+    }
     if (element < cells.from || element >= cells.to) return element < cells.from;
     const std::optional<crdt::Row> row = replica.Decoded(entry.key, entry.value);
     const bool is_fold = crdt::OwnerIn(element) == crdt::kFoldOwner;

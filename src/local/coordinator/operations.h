@@ -83,7 +83,8 @@ struct PutOrder {
 };
 
 // When a get also finds out whether there are increments beside the value (increments_beside.h).
-enum class IncrementsWanted : std::uint8_t { kNever, kBesideNumber, kAlways };
+// For a delete, a TTL that this node holds for later increments counts as one.
+enum class IncrementsWanted : std::uint8_t { kNever, kBesideNumber, kAlways, kForDelete };
 
 struct GetOrder {
   Ticket ticket;

@@ -19,6 +19,18 @@ api::ClientAnswer RingHasChanged() {
   return Refused(api::Status::kUnavailable, "the ring has changed meanwhile; try again");
 }
 
+// An ordered step is acknowledged by a majority of one region, or of most regions.
+bool ExceedsOrderedStep(const api::RequestOptions& options, std::size_t primaries) {
+  return options.level == api::Level::kEachQuorum ||
+         api::ReplicasAsked(options, primaries) > primaries / 2 + 1;
+}
+
+local::IncrementsWanted IncrementsWantedBy(const KeyRequest& write) {
+  const bool ends_ttl = api::WriteIn<api::Delete>(write.command) != nullptr &&
+                        !ExceedsOrderedStep(write.options(), write.list->primaries);
+  return ends_ttl ? local::IncrementsWanted::kForDelete : local::IncrementsWanted::kAlways;
+}
+
 }  // namespace
 
 bool RowRequests::Suits(const api::KeyCommand& command) {
@@ -74,7 +86,10 @@ void RowRequests::LookForIncrements(Moment now, PendingWrite write) {
     const bool has_copy = request.list->IsPrimary({ring_.self().number});
     bool may_hold = false;
     ReadGate gate;
-    const auto look = [&] { may_hold = local::MayHoldIncrements(replica, request.row); };
+    const bool counts_ttl = IncrementsWantedBy(request) == local::IncrementsWanted::kForDelete;
+    const auto look = [&] {
+      may_hold = local::MayHoldIncrements(replica, request.row, counts_ttl);
+    };
     if (!has_copy || gate.Try(replica.turn(), look)) {
       return may_hold ? HandOnWrite(now, std::move(write))
                       : Write(now, std::move(write), std::nullopt);
@@ -86,7 +101,7 @@ void RowRequests::LookForIncrements(Moment now, PendingWrite write) {
                         replicas,
                         (write.terms.deadline - now.monotonic) / kPartOfTimeForALook};
   order.sloppy = false;
-  order.increments = local::IncrementsWanted::kAlways;
+  order.increments = IncrementsWantedBy(request);
   writes_.emplace(order.ticket.value, std::move(write));
   coordinator_.Get(now, std::move(order));
 }
@@ -112,8 +127,7 @@ void RowRequests::HandOnWrite(Moment now, PendingWrite write) {
   api::KeyCommand command = CommandOf(std::move(write.request));
   api::WriteIf ordered{std::move(api::OnKeyOf(command)), api::Condition::kAlways};
   api::RequestOptions& options = ordered.options;
-  if (options.level == api::Level::kEachQuorum ||
-      api::ReplicasAsked(options, primaries) > primaries / 2 + 1) {
+  if (ExceedsOrderedStep(options, primaries)) {
     return handed_on_.push_back(
         {write.id, Refused(api::Status::kBadRequest,
                            "this number was incremented, so it is replaced in one ordered step; "
@@ -210,7 +224,7 @@ void RowRequests::ReadBeforeWrite(Moment now, PendingWrite write) {
                         false,
                         false,
                         write.terms.lacks};
-  if (IsOfWhole(write.request)) order.increments = local::IncrementsWanted::kAlways;
+  if (IsOfWhole(write.request)) order.increments = IncrementsWantedBy(write.request);
   writes_.emplace(order.ticket.value, std::move(write));
   coordinator_.Get(now, order);
 }
