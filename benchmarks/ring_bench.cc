@@ -3,8 +3,8 @@
 //
 //     ring_bench            get: client -> node -> client, 116 bytes each way
 //                           put: client -> node -> two peers -> node -> client; every node applies
-//                           a batch a turn and syncs it on a committer thread before it
-//                           acknowledges
+//                                a batch a turn and syncs it on a committer thread before it
+//                                acknowledges
 //
 // The three nodes are processes of their own, forked before any thread exists; the client is this
 // one and is not counted. Counter server_cpu_us is what an operation costs, ops_a_turn how well it

@@ -2,9 +2,8 @@
 // the figures of /metrics.
 //
 //     api::Report report("meridian_node_");
-//     report.Show({"hints", "rows"}, 12);                       /status:   "hints": {"rows": 12}
-//     report.Gauge("hints_held", "Hints kept here now.", 12);   /metrics:  meridian_node_hints_held
-//     12
+//     report.Show({"hints", "rows"}, 12);              /status:   "hints": {"rows": 12}
+//     report.Gauge("hints_held", "Hints kept.", 12);   /metrics:  meridian_node_hints_held 12
 //
 // Names of metrics follow Prometheus' rules, which a test has `promtool` check: base units at the
 // end (_seconds, _bytes), then _total if it only grows.

@@ -1,7 +1,7 @@
 // The context token: what a client was shown of a key, opaque to it, handed back with a write.
 //
-//     base64url( version | key digest (8) | highest stamp | context | own dot? | [sum] | signature
-//     (8) )
+//     base64url( version | key digest (8) | highest stamp | context | own dot? | sum? |
+//                signature (8) )
 //
 // Bound to its key, and to the field of a map, and signed with the secret that all regions share,
 // so it works in every region and a client can neither invent a context (which would erase what

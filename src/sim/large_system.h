@@ -1,7 +1,8 @@
 // The life of a large system in the simulator, with the intervals of real processes.
 //
-//     one node dies for good ─> all others restart many times, rack by rack, and write after each
-//     start ─> a steady load of overwrites, which is measured ─> another region joins
+//     one node dies for good
+//     ─> all others restart many times, rack by rack, and write after each start
+//     ─> a steady load of overwrites, which is measured ─> another region joins
 //     ─> the dead node returns, and all replicas must agree
 //
 // Each start of each primary writes to all its partitions, so seen vectors grow as fast as they

@@ -2,8 +2,7 @@
 //
 //     shares       holders (weight, rack) ──▶ at least / at most so many partitions each
 //     Assign       every partition gets `copies` holders within those shares, spread over the
-//     racks,
-//                  departing from the wish as seldom as can be
+//                  racks, departing from the wish as seldom as can be
 //     AssignFirsts one holder of every partition leads it, in proportion to the weights
 //
 // A share is the holder's part by weight, cut where it cannot take more (no more than every

@@ -1,8 +1,8 @@
 // The topology file that a process was started with, beside what the ring goes by.
 //
 //     the topology file says other than epoch 1, which the ring goes by: 512 partitions instead of
-//     256; namespace carts comes. To apply it, give it epoch 2: meridian topology apply FILE
-//     --version 2
+//     256; namespace carts comes. To apply it, give it epoch 2:
+//     meridian topology apply FILE --version 2
 //
 // A ring goes on with what was applied to it, whatever the files of its processes say by now. Who
 // edits a file and restarts, as with any other configuration, has to be told.

@@ -3,8 +3,7 @@
 //     YamlMap map(entry, "node us-east-1", mistakes);
 //     node.weight = map.Number("weight", {0, 10000}, 100);     100 when it is not there
 //     node.rack = map.Name("rack");                            a mistake when it is not there
-//     map.Finish();                                            every key nobody asked for: a
-//     mistake
+//     map.Finish();                                            a mistake for each unasked key
 //
 // A reader never fails: where the text is wrong it notes the mistake and returns something harmless
 // (0, "", the default), so that one pass finds all mistakes. Only topology_text uses it.

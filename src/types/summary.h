@@ -2,7 +2,7 @@
 //
 //     50,000 members     era 12:00, stamps 12:00 to 12:05, no carried deadline
 //     EXPIRE             the timer reaches all of these, so the count stays and they share a
-//     deadline
+//                        deadline
 //
 // Bounds only widen until everything within them is gone. types/tally.h keeps a summary up to date.
 

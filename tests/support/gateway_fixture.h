@@ -1,9 +1,9 @@
 // A GatewayNode in the hands of a test: us-east's first gateway; nodes and other regions are
 // played.
 //
-//     Report(1, {{KeyPartition, Seen(kA, 1, 5)}});  Report(2, ...);      two of three nodes: it is
-//     ready FromGateway(At(1s), Gateway(kEu), wan::HeldDots{...}); Sent<wan::Batch>(last) what the
-//     last turn sent
+//     Report(1, {{KeyPartition, Seen(kA, 1, 5)}});  Report(2, ...);   two of three nodes: ready
+//     FromGateway(At(1s), Gateway(kEu), wan::HeldDots{...});
+//     Sent<wan::Batch>(last)                                          what the last turn sent
 
 #pragma once
 

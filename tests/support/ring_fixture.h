@@ -3,8 +3,7 @@
 //     Serve(At(1s), api::Put{{"default", mine.key}, "value"});     one turn
 //     Sent<local::Replicate>(last) ...                                    what left at once
 //     MakeDurable(At(1s));                                                what waited leaves, too
-//     Answer()                                                            to the client, if there
-//     was one
+//     Answer()                                                            to the client, if any
 //
 // What waits for the disk is kept as the driver does, and released by MakeDurable.
 

@@ -9,9 +9,10 @@
 // other way go on, for gateways send on what they dialed. Control, a line each, answered "ok" or
 // "error: reason":
 //
-//     cut A B     heal A B     delay A B MS     rate A B MBIT     both ways; `cut-one A B` and so
-//     on: status                   a JSON object for each wire        only from A to B quit ends
-//     everything
+//     cut A B     heal A B     delay A B MS     rate A B MBIT     both ways
+//     cut-one A B, and so on                                      only from A to B
+//     status                                                      a JSON object for each wire
+//     quit                                                        ends everything
 
 #pragma once
 

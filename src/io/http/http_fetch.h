@@ -1,7 +1,7 @@
 // Asks another process one thing over HTTP, without holding anybody up: for a machine's thread.
 //
-//     Fetch(loop.get_executor(), {.to = {"10.0.2.1", 7101}, .name = "eu-west-1", .request =
-//     request},
+//     Fetch(loop.get_executor(),
+//           {.to = {"10.0.2.1", 7101}, .name = "eu-west-1", .request = request},
 //           [](Result<HttpResponse> reply) { ... });
 //
 // With a TLS context it speaks to nobody but the process of that name and system: what the request

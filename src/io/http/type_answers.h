@@ -2,8 +2,7 @@
 //
 //     Shown::kCount, value "12"            ->  200 {"value":12,"generation":0}
 //     Shown::kMembers, an ElementPage      ->  200 {"members":["eggs","milk"],"next":"cw.."}
-//     Shown::kEach, one answer for each    ->  200
-//     {"results":[{"status":200,"context":"AQ.."},...]}
+//     Shown::kEach, one answer for each    ->  200 {"results":[{"status":200,...},...]}
 //
 // `next` is opaque bytes to the machine, and base64url to clients. A page of a kind that does not
 // decode is a 500.

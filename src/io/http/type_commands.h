@@ -1,9 +1,9 @@
 // Commands about data types that are asked for in several ways: by a path of their own, or in a
 // batch.
 //
-//     IncrementOf(on_counter, body)     {"by": 5, "id": "0.order-17"}  ->  Increment{.., 5,
-//     "0.order-17", 1, 5} ReadField(on_map, "visits")       the register and the counter of the
-//     field in one read
+//     IncrementOf(on_counter, body)   {"by": 5, "id": "0.order-17"}
+//                                     ->  Increment{.., 5, "0.order-17", 1, 5}
+//     ReadField(on_map, "visits")     the register and the counter of the field in one read
 //
 // Failures are kInvalidArgument, with a message for the client.
 

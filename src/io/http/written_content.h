@@ -1,7 +1,7 @@
 // What a PUT or DELETE of a value brings along, as bytes or as JSON, and what it wants back.
 //
-//     {"value": "milk", "context": "AbX..", "expires_in": 60}   ->  Content{"milk", "AbX..",
-//     60'000} milk, with Content-Type: application/octet-stream         ->  Content{"milk"}
+//     {"value": "milk", "context": "Ab..", "expires_in": 60}  ->  Content{"milk", "Ab..", 60'000}
+//     milk, with Content-Type: application/octet-stream       ->  Content{"milk"}
 
 #pragma once
 

@@ -1,7 +1,6 @@
 // A lock between processes: a file that one of them holds at a time.
 //
-//     Result<FileLock> lock = FileLock::Take(path, [](Pid holder) { /* tell who is waited for */
-//     });
+//     Result<FileLock> lock = FileLock::Take(path, [](Pid holder) { /* tell who holds it */ });
 //
 // The kernel gives it back when its holder ends, however that comes about. Processes that the
 // holder starts do not have it. The file stays when the lock is given back: who waits has it open

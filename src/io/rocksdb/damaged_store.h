@@ -3,8 +3,7 @@
 //     the logs     every intact record, also behind damage; the last write of each key counts
 //     the store    opened read-only, so that deletions count; a scan skips what it cannot read
 //     the tables   one by one, for the ranges that the scan skipped, or all if the store won't
-//     open;
-//                  their references to blob files are followed
+//                  open; their references to blob files are followed
 //
 // Only bytes with a correct checksum are shown. But a key may be shown in several states, in an old
 // state alone, or although it was deleted, so the reader must merge (local/salvage/salvage.h).

@@ -1,9 +1,8 @@
 // X.509 certificates: who a process is, said by the authority of its system.
 //
 //     const Result<KeyPair> authority = MakeAuthority("shop", days(3650));
-//     const Result<KeyPair> node = IssueCertificate(*authority, {"shop", "us-east-1",
-//     {"10.0.0.7"}},
-//                                                   days(365));
+//     const Result<KeyPair> node =
+//         IssueCertificate(*authority, {"shop", "us-east-1", {"10.0.0.7"}}, days(365));
 //     DescribeCertificate(node->certificate)->name        "us-east-1"
 //
 // The name is a URI among the alternative names, meridian://shop/us-east-1, beside the hosts for

@@ -1,8 +1,7 @@
 // One get in flight: what each replica has, merged, and who turned out to be stale.
 //
-//     replicas here:  1 ─ row   2 ─ row   3        R of them
-//     other regions:  eu ─ row  ap                 all of them at each_quorum, some at
-//     global_quorum
+//     replicas here:  1 ─ row   2 ─ row   3     R of them
+//     other regions:  eu ─ row  ap              all at each_quorum, some at global_quorum
 //
 // The core of a read, without the read. A replica that has no row reports an empty one: "I have
 // nothing" is an answer. A region's row is what a quorum of its primaries knows. A digest answers

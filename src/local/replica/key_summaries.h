@@ -1,7 +1,6 @@
 // The summaries of a node's large sets and maps, so that their size and TTL are known at once.
 //
-//     tree   "size" | placement (2) | partition (2) | storage key of the kind   ->  version |
-//     summary
+//     tree  "size" | placement (2) | partition (2) | storage key of the kind  ->  version | summary
 //
 // A summary is made when it is first asked for, by a pass over the key that takes some rows in each
 // turn. From then on every change of the key's rows updates it, in the same batch. A change that it

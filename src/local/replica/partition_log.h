@@ -1,8 +1,8 @@
 // The partition logs of a node and the seen vectors they add up to.
 //
-//     log row    placement (2) | partition (2) | actor (8) | sequence (8)  ->  which row
-//     meta row   "seen" | placement (2) | partition (2)                    ->  seen vector,
-//     checkpoint
+//     log row   placement (2) | partition (2) | actor (8) | sequence (8)  ->  which row
+//     meta row  "seen" | placement (2) | partition (2)                    ->  seen vector,
+//                                                                             checkpoint
 //
 // A log row says that a dot was applied here, and to which row. It holds no value: what is shipped
 // is the present state of the row, so several mutations of a hot key become one. Seen vectors live

@@ -6,8 +6,7 @@
 //     Get         ──> the same, for a value that has increments beside it
 //     Increment   ──> a write of one cell ──> as GetCounter
 //     Clear       ──> a page ──> a write for each row that had something then ──> Cleared
-//     Expire      ──> pages, until they end or the replicas have summaries ──> a write of the
-//     header
+//     Expire      ──> pages, until they end or the replicas have summaries ──> a header's write
 //
 // In a Redis database, a counter includes the number that its key or field was set to. That row
 // comes first in the same range.

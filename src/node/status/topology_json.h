@@ -1,8 +1,8 @@
 // The topology in force as operators and clients are shown it: JSON of GET /topology; and where
 // client libraries send their requests.
 //
-//     {"epoch": 2, "view": 3, "stage": "transitional", "complete": false, "awaited": ["us-east-6"],
-//     ...}
+//     {"epoch": 2, "view": 3, "stage": "transitional", "complete": false,
+//      "awaited": ["us-east-6"], ...}
 
 #pragma once
 

@@ -1,7 +1,7 @@
 // The rows of one key in one run of a transaction, with the run's own writes on top.
 //
-//     rows.Find(element)           the row is read from the sequencer's copy when it is first
-//     needed rows.MoveWritesTo(decided)   at the end
+//     rows.Find(element)           the row is read from the sequencer's copy when first needed
+//     rows.MoveWritesTo(decided)   at the end
 
 #pragma once
 

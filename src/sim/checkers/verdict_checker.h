@@ -4,7 +4,7 @@
 //     called safe  a region is called fit for clients, or fit to be stopped, although a put that a
 //                  quorum had acknowledged before the inquiry is lacking where it should be
 //     understated  a put that was acknowledged before the announced loss window is in no other
-//     region
+//                  region
 
 #pragma once
 

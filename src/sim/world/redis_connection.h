@@ -1,8 +1,7 @@
 // A Redis connection to a simulated node. It runs the production redis::Conversation.
 //
 //     const auto connection = std::make_shared<RedisConnection>(cluster, node, options);
-//     connection->Send({{"INCR", "a"}, {"GET", "a"}}, [](std::size_t index, const Bytes& reply)
-//     {});
+//     connection->Send({{"INCR", "a"}, {"GET", "a"}}, [](std::size_t at, const Bytes& reply) {});
 //
 // The conversation belongs to the node's process: if that crashes, no further reply comes. Requests
 // at the node keep the connection alive, so replies still arrive after its client has moved on.

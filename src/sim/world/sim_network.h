@@ -1,8 +1,7 @@
 // The network between all processes: late, lossy, repeating, reordering, cut where told.
 //
-//     1.2 ──Send──> quality of the link (in a region, or between) ──> 0, 1 or 2 deliveries, each
-//     when
-//                   cut? lost                                          its own delay says
+//     1.2 ──Send──> quality of the link (in a region, or between) ──> 0, 1 or 2 deliveries,
+//                   cut? lost                                         each when its own delay says
 //                   held? kept until released
 //
 // A repetition comes of a connection that broke, so it may be seconds late, and reach a receiver

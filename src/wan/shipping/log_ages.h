@@ -1,7 +1,6 @@
 // How old the mutations are that wait in the logs of this region's nodes for a way to another one.
 //
-//     1.2#7: 41-90 wait, 40 was read last and is of 12:00:07   ->   nothing there is older than
-//     that
+//     1.2#7: 41-90 wait, 40 was read last and is of 12:00:07   ->   nothing there is older
 //
 // An actor mints its sequences in the order of time, so the last row that was read bounds the age
 // of all behind it. Of those before the first read it is known since when they have been waiting.

@@ -1,7 +1,6 @@
 // Applies batches from other regions in this region's ring at LOCAL_QUORUM, durable.
 //
-//     batch ─> one Replicate to every primary concerned ─> acks ─> W of each row's primaries ─>
-//     done
+//     batch ─> one Replicate to each primary concerned ─> acks ─> W of each row's primaries ─> done
 //
 // Rows that share their primaries are counted together. Silent primaries are asked again. After
 // some seconds a batch is done with what it has: rows without W are named as left, so that one
