@@ -254,8 +254,10 @@ constexpr RedisCommand kSortedSetCommands[] = {
                 "Returns the number of members."),
     OnSortedSet("zcount", 4, Use::kReads, CountRange<kByScore>,
                 "Counts the members in a range of scores."),
-    OnSortedSet("zincrby", 4, Use::kWrites, AddScored<true>, "Increments the score of a member.",
-                "regions add up their increments; the last digits may differ", kOneStep),
+    OnSortedSet(
+        "zincrby", 4, Use::kWrites, AddScored<true>, "Increments the score of a member.",
+        "regions add up their increments; the last digits may differ from those of one Redis",
+        kOneStep),
     OnSortedSet("zlexcount", 4, Use::kReads, CountRange<kByName>,
                 "Counts the members in a range of names."),
     OnSortedSet("zmscore", -3, Use::kReads, ShowScores<true>, "Returns the scores of members.", "",
