@@ -114,7 +114,9 @@ std::string ReadKillFilter(Words options, std::uint64_t own_id, ClientFilter& fi
 
 std::vector<Client> ChosenClients(const Call& call, const ClientFilter& filter) {
   std::vector<Client> clients = call.around->clients();
-  std::erase_if(clients, [&](const Client& client) { return !filter.Admits(client); });
+  std::erase_if(clients, [&](const Client& client) {
+    return !filter.Admits(client) || !MaySeeHolderOf(*call.client, SpacesOf(client));
+  });
   return clients;
 }
 
@@ -153,9 +155,7 @@ void KillClients(Call& call) {
   ClientFilter filter;
   const std::string error = ReadKillFilter(options, call.client->id, filter);
   if (!error.empty()) return call.reply.Error(error);
-  std::vector<Client> chosen = ChosenClients(call, filter);
-  std::erase_if(
-      chosen, [&](const Client& other) { return !MaySeeHolderOf(*call.client, SpacesOf(other)); });
+  const std::vector<Client> chosen = ChosenClients(call, filter);
   std::set<std::uint64_t> others;
   for (const Client& client : chosen) others.insert(client.id);
   call.client->has_killed_itself |= others.erase(call.client->id) != 0;

@@ -1,5 +1,5 @@
-// CLIENT LIST, INFO and KILL. They know the connections of this node. Any client may list all of
-// them, and redis/client_rights.h says whom it may kill.
+// CLIENT LIST, INFO and KILL. They know the connections of this node. redis/client_rights.h says
+// which of them a client may see or kill.
 
 #pragma once
 

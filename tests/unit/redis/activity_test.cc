@@ -315,7 +315,7 @@ TEST_F(ActivityTest, AClientThatKillsItselfGetsItsReplyFirst) {
   }
 }
 
-TEST_F(ActivityTest, ATenantListsTheClientsOfOthersButCannotKillThem) {
+TEST_F(ActivityTest, ATenantNeitherListsNorKillsTheClientsOfOthers) {
   RequireTokens();
   AddOther(1).grant = GrantOf("write:first");
   AddOther(2).grant = GrantOf("write:last");
@@ -325,7 +325,7 @@ TEST_F(ActivityTest, ATenantListsTheClientsOfOthersButCannotKillThem) {
   EXPECT_THAT(Say("AUTH write\r\nCLIENT KILL ID 1"), HasSubstr("-NOPERM"));
   EXPECT_EQ(Listed(), "1 2 3 4 5 7 ");
   Say("AUTH admin:first");
-  EXPECT_EQ(Listed(), "1 2 3 4 5 7 ");
+  EXPECT_EQ(Listed(), "1 7 ");
   EXPECT_EQ(Say("CLIENT KILL 10.0.0.1:2\r\nCLIENT KILL TYPE normal"),
             "-ERR No such client\r\n" + Number(1));
   Say("AUTH admin");
