@@ -80,8 +80,9 @@ std::string Explanation(const CLI::App& app, const CLI::ParseError& error) {
       unknown, [](const std::string& word) { return word.size() > 1 && word[0] == '-'; });
   if (option != unknown.end()) {
     const std::string meant = DidYouMean(SuggestOption(path, *option));
-    return "there is no option '" + Escaped(MaskSecrets(*option)) + '\'' +
-           (meant.empty() ? "." : meant) + see;
+    // Its value may be a password.
+    return "there is no option '" + Escaped(MaskSecrets(option->substr(0, option->find('=')))) +
+           '\'' + (meant.empty() ? "." : meant) + see;
   }
   if (unknown.empty()) return Printable(error.what()) + '.' + see;
   const std::string word = Escaped(MaskSecrets(unknown.front()));

@@ -95,6 +95,8 @@ TEST_F(SealedFileTest, OnlyAPrivateFileOf64DigitsIsAKey) {
   std::filesystem::permissions(directory_ / "key", std::filesystem::perms::others_read,
                                std::filesystem::perm_options::add);
   EXPECT_FALSE(SealingKey::Read(directory_ / "key"));
+  const std::string digits(64, 'a');
+  EXPECT_EQ(SealingKey::Read(digits).error().message.find(digits), std::string::npos);
 }
 
 TEST(RateCapTest, WaitsAddUpAndAPauseSavesNothing) {

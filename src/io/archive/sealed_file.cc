@@ -72,16 +72,22 @@ class PieceCipher {
   std::uint64_t pieces_ = 0;
 };
 
+bool IsKeyText(ByteView text) {
+  return text.size() == 2 * kSealKeyBytes &&
+         text.find_first_not_of("0123456789abcdefABCDEF") == ByteView::npos;
+}
+
 }  // namespace
 
 Result<SealingKey> SealingKey::Read(const std::string& path) {
   Result<Bytes> digits = ReadSecretFile(path, 1024);
+  if (!digits && IsKeyText(path))
+    return Fail(ErrorCode::kInvalidArgument, "give the name of a file with the key, not the key");
   if (!digits) return Fail(ErrorCode::kInvalidArgument, digits.error().message);
   *digits = Bytes(WithoutByteOrderMark(*digits));
   digits->erase(digits->find_last_not_of(" \t\r\n") + 1);
   digits->erase(0, digits->find_first_not_of(" \t\r\n"));
-  if (digits->size() != 2 * kSealKeyBytes ||
-      digits->find_first_not_of("0123456789abcdefABCDEF") != Bytes::npos) {
+  if (!IsKeyText(*digits)) {
     return Fail(ErrorCode::kInvalidArgument,
                 path + " is not a key of 64 hex digits; `openssl rand -hex 32` makes one");
   }

@@ -59,9 +59,8 @@ TEST_F(CommandLineTest, AMistypedCommandIsToldWithWhatWasMeant) {
 TEST_F(CommandLineTest, AMistypedOptionIsToldThoughItsValueLooksLikeSomethingElse) {
   EXPECT_EQ(Said("get cart --regon us-east"),
             "there is no option '--regon'; did you mean `--region`? See `meridian get --help`");
-  EXPECT_EQ(
-      Said("get cart --topolgy=x"),
-      "there is no option '--topolgy=x'; did you mean `--topology`? See `meridian get --help`");
+  EXPECT_EQ(Said("get cart --topolgy=x"),
+            "there is no option '--topolgy'; did you mean `--topology`? See `meridian get --help`");
   EXPECT_EQ(Said("get --key cart"), "there is no option '--key'. See `meridian get --help`");
 }
 
