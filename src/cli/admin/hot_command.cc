@@ -66,7 +66,7 @@ View HotView(const topology::Topology& topology, const topology::Region* only) {
     const std::optional<json> told = page.get();
     view.json[name] = told ? *told : json(nullptr);
     if (told) continue;
-    view.complaints.push_back(name + " does not answer; see `meridian status`");
+    view.complaints.push_back(name + " does not tell its keys; see `meridian status`");
     view.code = kExitNo;
   }
   Table table({"", "key", "namespace", "per second", "busiest node"});

@@ -58,7 +58,8 @@ bool IsDown(const Home& home) {
 int Purge(const Home& home) {
   const Result<std::vector<std::string>> left = SandboxInventory(home).Purge();
   if (!left) return Failed(left.error());
-  std::printf("removed the data in %s\n", home.root().c_str());
+  std::printf("removed %s in %s\n", left->empty() ? "the data" : "what `dev up` has made",
+              home.root().c_str());
   for (const std::string& path : *left)
     std::printf("kept %s, which `dev up` is not known to have made\n", Escaped(path).c_str());
   return kExitOk;
