@@ -23,7 +23,8 @@ void RequirePrintable(const std::string& target, const std::string& text, ByteVi
   }
 }
 
-bool ParsesAs(ByteView bytes, std::optional<cli::RecordFormat> format, const cli::CsvOptions& csv) {
+bool ParsesAs(ByteView bytes, std::optional<cli::RecordFormat> format,
+              const cli::ColumnOptions& csv) {
   const auto parsed = cli::ParseRecords(Bytes(bytes), format, csv);
   if (!parsed) {
     if (!parsed.error().message.starts_with("line ")) {
@@ -112,6 +113,12 @@ std::vector<Target> Targets() {
            {"id,name,\n7,\"Zoë\",\n"},
            [](ByteView bytes) {
              return ParsesAs(bytes, RecordFormat::kCsv, {.key_column = "id", .row_as_json = true});
+           }},
+          {"ParseRecords, documents",
+           {R"({"id": {"n": 7}, "v": [1.50, {"a": "\u00e4"}], "w": "x"})"},
+           [](ByteView bytes) {
+             return ParsesAs(bytes, RecordFormat::kJsonLines,
+                             {.key_column = "id.n", .value_column = "v"});
            }},
           {"ParseRecords, quoted values", {"a,\"ü\"\r\n;\t\033"}, SurvivesQuoting},
           {"ParseOperations",

@@ -62,6 +62,15 @@ class FilesTest(SandboxTest):
         self.assertIn("line 3: 8: too_large", self.shell(load, 2))
         self.assertEqual(json.loads(redis("GET", 7)), {"id": "7", "name": "Ada"})
 
+        (self.folder / "in").write_text(",shop\nKöln,“Grün”\n", encoding="cp1252")
+        load = "meridian load in -n cache --key-column '' --value-column shop"
+        self.assertIn("--encoding", self.shell(load, 2))
+        self.shell(f"{load} --encoding windows-1252")
+        self.assertEqual(redis("GET", "Köln").decode(), "“Grün”")
+        (self.folder / "in").write_text('{"id": 9, "price": 1.50}\n')
+        self.shell("meridian load in -n cache --format jsonl --key-column id --row-as-json")
+        self.assertEqual(redis("GET", 9), b'{"id": 9, "price": 1.50}')
+
         for command, name in [("changes", "cursor"), ("set add s a b", "session")]:
             line = f"meridian {command} --{name} {name} -n cache"
             path = self.folder / name

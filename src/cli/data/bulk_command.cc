@@ -19,17 +19,20 @@ std::string RetriesOf(const client::ClientFigures& figures) {
 
 constexpr int kWaitSecondsMax = 7 * 24 * 3600;
 
-void AddCsvOptions(CLI::App& command, CsvOptions& csv) {
-  command.add_option("--key-column", csv.key_column, "CSV column of the keys (default: key)");
+void AddColumnOptions(CLI::App& command, ColumnOptions& columns) {
+  // CLI11 would read the empty name, which a first column can have, as no option at all.
+  command.add_option_function<std::string>(
+      "--key-column", [&columns](const std::string& name) { columns.key_column = name; },
+      "CSV column or JSON member of the keys (default: key)");
   CLI::Option* value = command.add_option(
-      "--value-column", csv.value_column,
-      "CSV column of the values (default: value); other columns are then ignored");
+      "--value-column", columns.value_column,
+      "CSV column or JSON member of the values (default: value); the others are then ignored");
   command
-      .add_flag("--row-as-json", csv.row_as_json,
-                "The value is the whole CSV row, as a JSON object of strings")
+      .add_flag("--row-as-json", columns.row_as_json,
+                "The value is the whole JSON line, or the CSV row as a JSON object of strings")
       ->excludes(value);
   command
-      .add_option("--header-line", csv.header_line,
+      .add_option("--header-line", columns.header_line,
                   "Line of the CSV header; earlier lines are skipped")
       ->check(CLI::Range(1, 1'000'000));
 }
@@ -45,7 +48,10 @@ CLI::App* AddCommand(CLI::App& app, const char* name, const char* help, BulkArgu
        {"csv", RecordFormat::kCsv}},
       "csv (with a header; comma, semicolon or tab), jsonl, lines (key<TAB>value) or dpkg "
       "(default: detected from the content)");
-  AddCsvOptions(*command, arguments.csv);
+  command->add_option("--encoding", arguments.encoding,
+                      "Encoding of a file without a byte-order mark, such as windows-1252 "
+                      "(default: UTF-8)");
+  AddColumnOptions(*command, arguments.columns);
   command->add_option("--region,-r", arguments.region,
                       "Region (default: the first that holds the namespace and answers)");
   command->add_option("--namespace,-n", arguments.space, "Namespace")->capture_default_str();
@@ -85,8 +91,13 @@ int TellNotStored(const BulkJob& job, const LoadOutcome& outcome) {
 }  // namespace
 
 std::unique_ptr<BulkJob> PrepareBulk(const CommonOptions& common, const BulkArguments& arguments) {
-  if (arguments.csv.is_given() && arguments.format && arguments.format != RecordFormat::kCsv) {
-    Complain("--key-column, --value-column, --row-as-json and --header-line apply only to CSV");
+  const RecordFormat format = arguments.format.value_or(RecordFormat::kCsv);
+  if (arguments.columns.header_line && format != RecordFormat::kCsv) {
+    return Complain("--header-line applies only to CSV"), nullptr;
+  }
+  if (arguments.columns.is_given() && format != RecordFormat::kCsv &&
+      format != RecordFormat::kJsonLines) {
+    Complain("--key-column, --value-column and --row-as-json apply only to CSV and JSON Lines");
     return nullptr;
   }
   const auto topology = TopologyOrComplain(common);
@@ -101,7 +112,8 @@ std::unique_ptr<BulkJob> PrepareBulk(const CommonOptions& common, const BulkArgu
   Result<Bytes> text = ReadInput(arguments.file);
   if (!text) return Complain(text.error().message), nullptr;
   const std::string name = InputName(arguments.file);
-  Result<Records> records = ParseRecords(std::move(*text), arguments.format, arguments.csv);
+  Result<Records> records =
+      ParseRecords(std::move(*text), arguments.format, arguments.columns, arguments.encoding);
   if (!records) return Complain(name + ": " + records.error().message), nullptr;
   if (records->records.empty()) return Complain(name + " has no records"), nullptr;
   if (!records->notice.empty()) Complain(name + ": " + records->notice);
@@ -164,6 +176,7 @@ void AddBulkCommands(CLI::App& app, const CommonOptions& common, int& exit_code)
   load->footer(
       "Examples:\n  meridian load prices.csv\n"
       "  meridian load users.csv --key-column id --row-as-json\n"
+      "  meridian load orders.jsonl --key-column id --row-as-json\n"
       "  apt-cache dumpavail | meridian load - -r us-east -n packages");
   load->callback([&common, &exit_code, arguments] {
     const auto job = PrepareBulk(common, *arguments);

@@ -17,7 +17,8 @@ void AddBulkCommands(CLI::App& app, const CommonOptions& common, int& exit_code)
 struct BulkArguments {
   std::string file;
   std::optional<RecordFormat> format;
-  CsvOptions csv;
+  ColumnOptions columns;
+  std::string encoding;
   std::string region;
   std::string space = "default";
   std::size_t window = 256;

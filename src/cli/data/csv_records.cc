@@ -14,12 +14,16 @@ namespace {
 constexpr ByteView kCsvDelimiters = ",;\t";
 constexpr int kTitleLinesMax = 20;
 
+// pandas and R write the index of a table as its first column, without a name.
+enum class CsvIndex : std::uint8_t { kNone, kRowNumbers, kLabels };
+
 struct CsvLayout {
   CsvRow header;
   std::size_t key = 0;
   std::optional<std::size_t> value;  // Without it, the value is the row as JSON.
   bool drops_columns = false;
   bool is_padded = false;  // The header has spaces around a name.
+  CsvIndex index = CsvIndex::kNone;
 };
 
 bool IsPadded(const CsvField& field) {
@@ -95,7 +99,7 @@ Result<char> ChooseDelimiter(const CsvReader& reader, ByteView delimiters, ByteV
                 "header if the file has none");
 }
 
-Result<CsvLayout> CsvLayoutOf(const CsvRow& header, ByteView key, const CsvOptions& options) {
+Result<CsvLayout> CsvLayoutOf(const CsvRow& header, ByteView key, const ColumnOptions& options) {
   const Bytes value = options.value_column.value_or("value");
   const auto keys = ColumnsNamed(header, key);
   const auto values = ColumnsNamed(header, value);
@@ -125,6 +129,22 @@ Result<CsvLayout> CsvLayoutOf(const CsvRow& header, ByteView key, const CsvOptio
   }
   return BadLine(header.line, cause + "; pass --value-column with one of " + listed +
                                   ", or --row-as-json to store them all");
+}
+
+// `rows` stands after the header.
+CsvIndex IndexOfTable(CsvReader rows, const CsvLayout& layout) {
+  if (!IsBlankField(layout.header.fields.front()) || layout.key == 0 || layout.drops_columns) {
+    return CsvIndex::kNone;
+  }
+  CsvIndex index = CsvIndex::kNone;
+  while (!rows.at_end()) {
+    const Result<CsvRow> row = rows.Next();
+    if (!row) break;
+    const ByteView label = TrimSpace(row->fields.front().text);
+    if (label.find_first_not_of("0123456789") != ByteView::npos) return CsvIndex::kLabels;
+    if (!label.empty()) index = CsvIndex::kRowNumbers;
+  }
+  return index;
 }
 
 // A row may leave out its last fields, which are then empty. One field that holds another delimiter
@@ -160,7 +180,9 @@ Result<Done> CheckCsvRow(const CsvRow& row, const CsvLayout& layout) {
     const CsvField& field = row.fields[i];
     const bool is_chosen = i == layout.key || i == layout.value;
     if (!is_chosen && layout.drops_columns) continue;
-    if (!is_chosen && IsBlankField(names[i]) && !IsBlankField(field)) {
+    if (i == 0 && layout.index == CsvIndex::kRowNumbers) continue;
+    const bool is_kept_label = i == 0 && layout.index == CsvIndex::kLabels && !layout.value;
+    if (!is_chosen && !is_kept_label && IsBlankField(names[i]) && !IsBlankField(field)) {
       return BadLine(row.line, Excerpt(field.text) + " is in column " + std::to_string(i + 1) +
                                    ", which has no name; name it" +
                                    (layout.value ? ", or pass --value-column" : " or delete it"));
@@ -173,10 +195,11 @@ Result<Done> CheckCsvRow(const CsvRow& row, const CsvLayout& layout) {
   return Done{};
 }
 
-Bytes CsvRowAsJson(const CsvRow& row, const CsvRow& header) {
+Bytes CsvRowAsJson(const CsvRow& row, const CsvLayout& layout) {
   auto object = nlohmann::ordered_json::object();
+  if (layout.index == CsvIndex::kLabels) object[""] = row.fields.front().text;
   for (std::size_t i = 0; i < row.fields.size(); ++i) {
-    const Bytes name(TrimSpace(header.fields[i].text));
+    const Bytes name(TrimSpace(layout.header.fields[i].text));
     if (!name.empty()) object[name] = row.fields[i].text;
   }
   return object.dump();
@@ -190,8 +213,8 @@ bool HasCsvHeader(ByteView text) {
   return FindHeaderLine(reader, delimiters, "key").has_value();
 }
 
-Result<Records> ParseCsv(ByteView text, const CsvOptions& options) {
-  if (const auto valid = RequireUtf8(text); !valid) return valid.failure();
+Result<Records> ParseCsv(ByteView text, const ColumnOptions& options) {
+  if (const auto valid = RequireUtf8(text, kEncodingAdvice); !valid) return valid.failure();
   CsvReader reader(text, ',');
   const ByteView delimiters = SkipToHeader(reader, options.header_line.value_or(1));
   Records found;
@@ -200,17 +223,21 @@ Result<Records> ParseCsv(ByteView text, const CsvOptions& options) {
   const Result<char> delimiter = ChooseDelimiter(reader, delimiters, key);
   if (!delimiter) return delimiter.failure();
   reader.set_delimiter(*delimiter);
-  const Result<CsvLayout> layout = CsvLayoutOf(*reader.Next(), key, options);
+  Result<CsvLayout> layout = CsvLayoutOf(*reader.Next(), key, options);
   if (!layout) return layout.failure();
+  layout->index = IndexOfTable(reader, *layout);
   while (!reader.at_end()) {
     Result<CsvRow> row = reader.Next();
     if (!row) return row.failure();
     if (std::ranges::all_of(row->fields, IsBlankField)) continue;
     if (const auto full = FillShortRow(*row, *layout, found.notice); !full) return full.failure();
     if (const auto valid = CheckCsvRow(*row, *layout); !valid) return valid.failure();
-    Bytes value =
-        layout->value ? row->fields[*layout->value].text : CsvRowAsJson(*row, layout->header);
+    Bytes value = layout->value ? row->fields[*layout->value].text : CsvRowAsJson(*row, *layout);
     found.records.push_back({row->fields[layout->key].text, std::move(value), {}, row->line});
+  }
+  if (layout->index == CsvIndex::kRowNumbers) {
+    found.notice += std::string(found.notice.empty() ? "" : "; ") +
+                    "column 1 has no name and is left out as row numbers (name it to keep it)";
   }
   return found;
 }

@@ -4,7 +4,8 @@
 //     a;1,50           007,Ada      007 -> {"id":"007","name":"Ada"}
 //
 // The delimiter is the one with which the header has the key column. Fields are never trimmed or
-// converted, and no column is dropped unless --value-column asks for it.
+// converted, and no column is dropped unless --value-column asks for it. The exception is a first
+// column without a name that holds only row numbers. Other labels there become the member "".
 
 #pragma once
 
@@ -14,6 +15,6 @@ namespace meridian::cli {
 
 // Whether one of the first lines is a header with a column named "key".
 bool HasCsvHeader(ByteView text);
-Result<Records> ParseCsv(ByteView text, const CsvOptions& options);
+Result<Records> ParseCsv(ByteView text, const ColumnOptions& options);
 
 }  // namespace meridian::cli

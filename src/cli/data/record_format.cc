@@ -19,12 +19,6 @@ bool StartsDpkgParagraph(LineReader lines) {
   return false;
 }
 
-// A key with a hash tag, such as {user}:1, does not count.
-bool StartsJson(ByteView line) {
-  const std::size_t content = line.find_first_not_of("[{ \t");
-  return line.find_first_of("[{") < content && (content == ByteView::npos || line[content] == '"');
-}
-
 // Column names are words. A record shows itself by a key such as user:1, or by a value that begins
 // like a number or a JSON object.
 bool MayBeHeader(ByteView line) {
@@ -57,6 +51,13 @@ Result<RecordFormat> DetectTabSeparated(LineReader lines) {
 
 }  // namespace
 
+// A key with a hash tag, such as {user}:1, does not count.
+bool StartsJson(ByteView text) {
+  const ByteView line = text.substr(0, text.find_first_of("\r\n"));
+  const std::size_t content = line.find_first_not_of("[{ \t");
+  return line.find_first_of("[{") < content && (content == ByteView::npos || line[content] == '"');
+}
+
 Result<RecordFormat> DetectFormat(ByteView text) {
   LineReader lines(text);
   do {
@@ -64,7 +65,7 @@ Result<RecordFormat> DetectFormat(ByteView text) {
   } while (TrimSpace(lines.text()).empty());
   const ByteView first = lines.text();
   if (StartsDpkgParagraph(lines)) return RecordFormat::kDpkg;
-  if (const auto valid = RequireUtf8(text); !valid) return valid.failure();
+  if (const auto valid = RequireUtf8(text, kEncodingAdvice); !valid) return valid.failure();
   if (StartsJson(first)) return RecordFormat::kJsonLines;
   if (HasCsvHeader(text)) return RecordFormat::kCsv;
   if (first.find('\t') != ByteView::npos) return DetectTabSeparated(lines);

@@ -10,6 +10,8 @@
 
 namespace meridian::cli {
 
+// Whether the first line begins like JSON.
+bool StartsJson(ByteView text);
 // `text` comes from DecodeText. An error names the options that settle the question.
 Result<RecordFormat> DetectFormat(ByteView text);
 

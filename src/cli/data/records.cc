@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cli/data/csv_records.h"
+#include "cli/data/json_documents.h"
 #include "cli/data/record_format.h"
 #include "cli/data/text_file.h"
 #include "io/http/json_members.h"
@@ -90,21 +91,28 @@ Result<Record> ParseJsonLine(ByteView line) {
   return Record{key, std::move(*value), context == members->end() ? "" : context->second};
 }
 
-Result<Records> ParseJsonLines(ByteView text) {
-  if (const auto valid = RequireUtf8(text); !valid) return valid.failure();
+Result<Records> ParseJsonLines(ByteView text, const ColumnOptions& columns) {
+  if (const auto valid = RequireUtf8(text, kEncodingAdvice); !valid) return valid.failure();
   Records found;
   for (LineReader lines(text); lines.Next();) {
-    const ByteView line = TrimSpace(lines.text());
+    ByteView line = lines.text();
+    // Files that were joined with `cat` have a mark before each of their first lines.
+    if (line.starts_with(kUtf8Mark)) line.remove_prefix(kUtf8Mark.size());
+    line = TrimSpace(line);
     if (line.empty()) continue;
-    Result<Record> record = ParseJsonLine(line);
+    Result<Record> record =
+        columns.is_given() ? RecordOfDocument(line, columns) : ParseJsonLine(line);
     if (!record) {
       const std::string& cause = record.error().message;
       if (line == "{" || line.starts_with('[')) {
         return BadLine(lines.number(), cause + " on each line; convert the file with " +
                                            (line == "{" ? "jq -c ." : "jq -c '.[]'"));
       }
-      const auto json = RequireJson(lines.text(), lines.number());
-      return json ? BadLine(lines.number(), cause) : json.failure();
+      if (const auto json = RequireJson(lines.text(), lines.number()); !json) return json.failure();
+      if (columns.is_given()) return BadLine(lines.number(), cause);
+      return BadLine(lines.number(), cause +
+                                         "; for other documents, pass --key-column NAME with "
+                                         "--value-column NAME or --row-as-json");
     }
     record->line = lines.number();
     found.records.push_back(std::move(*record));
@@ -133,16 +141,19 @@ void DropReplaced(Records& found) {
 }  // namespace
 
 Result<Records> ParseRecords(Bytes file, std::optional<RecordFormat> format,
-                             const CsvOptions& csv) {
-  const Result<Bytes> text = DecodeText(std::move(file));
+                             const ColumnOptions& columns, const std::string& encoding) {
+  const Result<Bytes> text = DecodeText(std::move(file), encoding);
   if (!text) return text.failure();
-  if (!format && csv.is_given()) format = RecordFormat::kCsv;
+  if (!format && columns.is_given()) {
+    const bool is_json = !columns.header_line && StartsJson(TrimSpace(*text));
+    format = is_json ? RecordFormat::kJsonLines : RecordFormat::kCsv;
+  }
   const Result<RecordFormat> chosen = format ? *format : DetectFormat(*text);
   if (!chosen) return chosen.failure();
   Result<Records> found = *chosen == RecordFormat::kDpkg    ? ParseDpkg(*text)
                           : *chosen == RecordFormat::kLines ? ParseLines(*text)
-                          : *chosen == RecordFormat::kCsv   ? ParseCsv(*text, csv)
-                                                            : ParseJsonLines(*text);
+                          : *chosen == RecordFormat::kCsv   ? ParseCsv(*text, columns)
+                                                            : ParseJsonLines(*text, columns);
   if (!found) return found;
   if (!format && *chosen == RecordFormat::kLines) {
     found->notice =

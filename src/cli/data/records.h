@@ -2,6 +2,7 @@
 //
 //     csv    a table with a header (cli/data/csv_records.h)
 //     jsonl  {"key": "...", "value": "..."} on each line; also "encoding" and "context", as in HTTP
+//            or, with ColumnOptions, any document on each line (cli/data/json_documents.h)
 //     lines  key<TAB>value on each line
 //     dpkg   paragraphs of `apt-cache dumpavail`, each stored under "name/version"
 //
@@ -23,7 +24,11 @@ namespace meridian::cli {
 
 enum class RecordFormat : std::uint8_t { kDpkg, kLines, kJsonLines, kCsv };
 
-struct CsvOptions {
+inline constexpr ByteView kEncodingAdvice =
+    "the file must be plain text; pass its --encoding, such as windows-1252, or save it as UTF-8";
+
+// These choose among the columns of a table, or the members of a JSON document.
+struct ColumnOptions {
   std::optional<std::string> key_column = {};    // "key" by default
   std::optional<std::string> value_column = {};  // "value" by default
   std::optional<std::uint32_t> header_line = {};
@@ -50,8 +55,8 @@ struct Records {
 };
 
 // kCorrupt with the number of the line that is not as the format says. Without a format,
-// any CSV option selects CSV, and otherwise the content decides.
+// the content decides; any column option narrows that to CSV and JSON Lines.
 Result<Records> ParseRecords(Bytes file, std::optional<RecordFormat> format,
-                             const CsvOptions& csv = {});
+                             const ColumnOptions& columns = {}, const std::string& encoding = "");
 
 }  // namespace meridian::cli

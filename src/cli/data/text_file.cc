@@ -1,8 +1,10 @@
 #include "cli/data/text_file.h"
 
+#include <iconv.h>
+
 #include <algorithm>
-#include <boost/locale/utf.hpp>
-#include <iterator>
+#include <array>
+#include <cerrno>
 #include <nlohmann/json.hpp>
 
 #include "base/printable.h"
@@ -12,24 +14,35 @@
 namespace meridian::cli {
 namespace {
 
-Result<Bytes> DecodeUtf16(ByteView bytes, bool is_big_endian) {
-  namespace utf = boost::locale::utf;
-  std::u16string units;
-  for (; bytes.size() >= 2; bytes.remove_prefix(2)) {
-    const auto high = static_cast<unsigned char>(bytes[is_big_endian ? 0 : 1]);
-    const auto low = static_cast<unsigned char>(bytes[is_big_endian ? 1 : 0]);
-    units += static_cast<char16_t>(high << 8 | low);
+// The first mark begins with the third, so their order matters.
+constexpr std::pair<ByteView, const char*> kByteOrderMarks[] = {{{"\xff\xfe\0\0", 4}, "UTF-32LE"},
+                                                                {{"\0\0\xfe\xff", 4}, "UTF-32BE"},
+                                                                {"\xff\xfe", "UTF-16LE"},
+                                                                {"\xfe\xff", "UTF-16BE"}};
+
+Result<Bytes> ConvertToUtf8(Bytes bytes, const std::string& encoding) {
+  auto* const converter = iconv_open("UTF-8", encoding.c_str());
+  if (reinterpret_cast<std::intptr_t>(converter) == -1) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "unknown encoding " + Excerpt(encoding) +
+                    "; `iconv --list` shows the names, such as windows-1252, latin1 and utf-16le");
   }
   Bytes text;
-  for (auto at = units.begin(); at != units.end();) {
-    const utf::code_point point = utf::utf_traits<char16_t>::decode(at, units.end());
-    if (point == utf::illegal || point == utf::incomplete) {
-      return BadLine(CountLineEnds(text) + 1, "invalid UTF-16: an unpaired surrogate");
-    }
-    utf::utf_traits<char>::encode(point, std::back_inserter(text));
+  std::array<char, 4096> piece{};
+  char* in = bytes.data();
+  std::size_t unread = bytes.size();
+  // A last call without input brings out a letter that was waiting for its accent.
+  for (bool is_last = false, is_valid = true; !is_last && is_valid;) {
+    is_last = unread == 0;
+    char* out = piece.data();
+    std::size_t room = piece.size();
+    is_valid = iconv(converter, is_last ? nullptr : &in, &unread, &out, &room) != SIZE_MAX ||
+               errno == E2BIG;
+    text.append(piece.data(), out);
   }
-  if (bytes.empty()) return text;
-  return BadLine(CountLineEnds(text) + 1, "invalid UTF-16: the file ends within a character");
+  iconv_close(converter);
+  if (unread == 0) return text;
+  return BadLine(CountLineEnds(text) + 1, "this is not valid " + encoding);
 }
 
 }  // namespace
@@ -42,28 +55,21 @@ std::string InputName(const std::string& path) {
   return path == "-" ? "standard input" : Printable(path);
 }
 
-Result<Bytes> DecodeText(Bytes bytes) {
-  if (bytes.starts_with(ByteView("\xff\xfe\0\0", 4))) {
-    return BadLine(1, "UTF-32 is not supported; save the file as UTF-8");
+Result<Bytes> DecodeText(Bytes bytes, const std::string& encoding) {
+  if (bytes.starts_with(kUtf8Mark)) return std::move(bytes.erase(0, kUtf8Mark.size()));
+  for (const auto& [mark, named] : kByteOrderMarks) {
+    if (bytes.starts_with(mark))
+      return ConvertToUtf8(std::move(bytes.erase(0, mark.size())), named);
   }
-  if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff")) {
-    return DecodeUtf16(ByteView(bytes).substr(2), bytes[0] == '\xfe');
-  }
-  if (bytes.starts_with(kUtf8Mark)) bytes.erase(0, kUtf8Mark.size());
-  return bytes;
+  if (encoding.empty()) return bytes;
+  return ConvertToUtf8(std::move(bytes), encoding);
 }
 
-Result<Done> RequireUtf8(ByteView text) {
+Result<Done> RequireUtf8(ByteView text, ByteView advice) {
   const std::size_t bad = std::min(Utf8Prefix(text), text.find('\0'));
   if (bad == text.size()) return Done{};
-  if (text.starts_with("\x1f\x8b")) return BadLine(1, "this is a gzip file; decompress it first");
-  if (text.starts_with("PK\3\4")) {
-    return BadLine(1, "this is a workbook or a ZIP archive; save it as CSV, or extract it");
-  }
   return BadLine(CountLineEnds(text.substr(0, bad)) + 1,
-                 "byte " + Excerpt(text.substr(bad, 1)) +
-                     " is not UTF-8 text, so the file may be " +
-                     (text[bad] == '\0' ? "UTF-16" : "Windows-1252") + "; save it as UTF-8");
+                 "byte " + Excerpt(text.substr(bad, 1)) + " is not UTF-8 text; " + Bytes(advice));
 }
 
 Result<Done> RequireJson(ByteView json, std::uint64_t first_line) {

@@ -1,4 +1,4 @@
-// Text files as editors and spreadsheets save them: byte-order marks, UTF-16 and any line end.
+// Text files as editors and spreadsheets save them: in any encoding, and with any line end.
 //
 //     Result<Bytes> text = DecodeText(bytes);
 //     for (LineReader lines(*text); lines.Next();) Use(lines.number(), lines.text());
@@ -21,10 +21,11 @@ inline constexpr ByteView kUtf8Mark = "\xef\xbb\xbf";
 Result<Bytes> ReadInput(const std::string& path);
 std::string InputName(const std::string& path);
 
-// Removes the byte-order mark, and converts UTF-16 that has one to UTF-8. Other bytes stay.
-Result<Bytes> DecodeText(Bytes bytes);
+// Converts to UTF-8 from the encoding that a byte-order mark names, or else from `encoding`, which
+// is a name of iconv. The mark is removed. With neither, or the mark of UTF-8, the bytes stay.
+Result<Bytes> DecodeText(Bytes bytes, const std::string& encoding = "");
 // Refuses invalid UTF-8 and NUL bytes.
-Result<Done> RequireUtf8(ByteView text);
+Result<Done> RequireUtf8(ByteView text, ByteView advice = "save the file as UTF-8");
 // Says at which line and column `json` is malformed. It begins on `first_line` of its file.
 Result<Done> RequireJson(ByteView json, std::uint64_t first_line);
 // The token on the first line that is not blank; empty if there is none. `what` names it in errors.

@@ -6,7 +6,7 @@ namespace meridian::cli {
 namespace {
 
 // The records as "key=value|", or the error.
-std::string CsvOutcome(const Bytes& text, const CsvOptions& options = {}) {
+std::string CsvOutcome(const Bytes& text, const ColumnOptions& options = {}) {
   const auto found = ParseRecords(text, std::nullopt, options);
   if (!found) return found.error().message;
   std::string shown;
@@ -33,6 +33,19 @@ TEST(CsvRecordsTest, OptionsChooseTheHeaderAndTheColumns) {
       CsvOutcome("Users\n" + text, {.key_column = "id", .header_line = 2, .row_as_json = true}),
       R"(7={"id":"7","name":"Ada","zip":"01"}|)");
   EXPECT_THAT(CsvOutcome("key,a,a\n1,2,3", {.row_as_json = true}), testing::HasSubstr("several"));
+}
+
+TEST(CsvRecordsTest, AFirstColumnWithoutANameIsLeftOutOnlyIfItNumbersTheRows) {
+  const ColumnOptions rows{.key_column = "sku", .row_as_json = true};
+  for (const char* text :
+       {",sku,n\n0,a,x\n7,b,y\n", "\"\";\"sku\";\"n\"\n\"1\";a;x\n\"2\";b;y\n"}) {
+    EXPECT_EQ(CsvOutcome(text, rows), R"(a={"sku":"a","n":"x"}|b={"sku":"b","n":"y"}|)") << text;
+    EXPECT_THAT(ParseRecords(text, std::nullopt, rows)->notice, testing::HasSubstr("row numbers"));
+  }
+  EXPECT_EQ(CsvOutcome(",key,value\n0,a,x\n"), "a=x|");
+  const Bytes cars = ",sku\n911,a\nFiat 128,b\n";
+  EXPECT_EQ(CsvOutcome(cars, rows), R"(a={"":"911","sku":"a"}|b={"":"Fiat 128","sku":"b"}|)");
+  EXPECT_EQ(CsvOutcome(cars, {.key_column = "", .value_column = "sku"}), "911=a|Fiat 128=b|");
 }
 
 TEST(CsvRecordsTest, ARowMayLeaveOutItsLastEmptyFields) {
@@ -64,7 +77,8 @@ TEST(CsvRecordsTest, ARefusalNamesTheLineAndTheCause) {
       {"key,value\n,1", "^line 2: the key is empty"},
       {"key, value\na, 1", "^line 2: .*padding"},
       {"key,value\na,1\n\xef\xbb\xbfkey,value", "^line 3: the header is repeated"},
-      {"key,value\ra,caf\xe9", "^line 2: .*UTF-8"},
+      {"key,value\ra,caf\xe9", "^line 2: .*UTF-8.*--encoding"},
+      {",key,value\n0,a,1\nFiat,b,2", "^line 2: .*no name.*--value-column"},
   };
   for (const auto& [text, error] : cases)
     EXPECT_THAT(CsvOutcome(text), testing::ContainsRegex(error));

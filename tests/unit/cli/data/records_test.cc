@@ -91,6 +91,24 @@ TEST(RecordsTest, AByteOrderMarkIsNoPartOfTheFirstKey) {
   }
 }
 
+TEST(RecordsTest, AMarkOrElseTheOptionNamesTheEncoding) {
+  const auto read = [](const Bytes& file, const std::string& encoding) {
+    const auto found = ParseRecords(file, RecordFormat::kLines, {}, encoding);
+    return found ? found->records.at(0).value : found.error().message;
+  };
+  EXPECT_EQ(read("k\t\x93Gr\xfcn\x94", "windows-1252"), "“Grün”");
+  EXPECT_EQ(read("k\t\x93\x8c", "shift_jis"), "東");
+  EXPECT_EQ(read("k\ta", "windows-1258"), "a") << "The last letter waits for an accent.";
+  EXPECT_EQ(read("k\t" + Bytes(9000, '\x80'), "cp1252").size(), 27000U);
+  EXPECT_EQ(read({"k\0\t\0\xfc\0", 6}, "utf-16le"), "ü");
+  EXPECT_EQ(read({"\xfe\xff\0k\0\t\xd8\x3d\xde\0", 10}, "windows-1252"), "😀");
+  EXPECT_EQ(read({"\xff\xfe\0\0k\0\0\0\t\0\0\0\xfc\0\0\0", 16}, ""), "ü");
+  EXPECT_EQ(read("\xef\xbb\xbfk\tü", "windows-1252"), "ü");
+  EXPECT_EQ(read("k\t1\r\nl\t\x81", "windows-1252"), "line 2: this is not valid windows-1252");
+  EXPECT_EQ(read("k\t\xff", "utf-8"), "line 1: this is not valid utf-8");
+  EXPECT_THAT(read("k\t1", "klingon"), testing::StartsWith("unknown encoding 'klingon'"));
+}
+
 TEST(RecordsTest, TheContentTellsTheFormat) {
   const std::pair<const char*, const char*> cases[] = {
       {"\nTag: x,\ty\nVersion: 1\nPackage: a\nBy: Ren\xe9\n", "a/1"},
@@ -113,7 +131,7 @@ TEST(RecordsTest, AmbiguousAndMalformedFilesAreRefusedWithTheCause) {
       {"a\t1\nb\t2\t3", "^line 2: .*several tabs"},
       {"a\t1\nb\t\"2\"", "^line 2: .*quotes"},
       {"milk", "^line 1: .*--format"},
-      {"\x1f\x8b", "gzip"},
+      {"\x1f\x8b", "^line 1: .*plain text.*--encoding"},
       {"[\n{}]", "jq -c"},
       {"\n{\"ü\": 1,}", "^line 2: invalid JSON at column 9"},
       {"{\"key\": 1e999}", "^line 1: .*too large"},
