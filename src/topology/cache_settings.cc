@@ -1,8 +1,5 @@
 #include "topology/cache_settings.h"
 
-#include <algorithm>
-#include <cctype>
-#include <charconv>
 #include <string_view>
 
 #include "topology/yaml_map.h"
@@ -15,22 +12,6 @@ constexpr std::string_view kSizeUnits = "KMGT";
 constexpr std::uint64_t kCacheBytesLeast = std::uint64_t{64} << 10;
 constexpr std::uint64_t kCacheBytesMost = std::uint64_t{1} << 50;
 
-// Returns 0 unless the text is a whole number with a unit, such as 10G, 10GB or 10 GiB.
-std::uint64_t CacheSizeIn(std::string_view text) {
-  std::uint64_t count = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, count);
-  std::string unit(parsed.ptr, end);
-  std::erase(unit, ' ');
-  for (char& one : unit) one = static_cast<char>(std::toupper(static_cast<unsigned char>(one)));
-  if (parsed.ec != std::errc() || unit.empty()) return 0;
-  const std::size_t place = kSizeUnits.find(unit.front());
-  unit.erase(0, 1);
-  if (place == std::string_view::npos || !(unit.empty() || unit == "B" || unit == "IB")) return 0;
-  const std::size_t shift = 10 * (place + 1);
-  return count > kCacheBytesMost >> shift ? 0 : count << shift;
-}
-
 }  // namespace
 
 std::string CacheSizeText(std::uint64_t bytes) {
@@ -42,15 +23,17 @@ std::string CacheSizeText(std::uint64_t bytes) {
 void ReadEvictAbove(YamlMap& map, Placement& placement) {
   const std::string text = map.Word(kEvictAbove, "a size, such as 10G", "");
   if (text.empty()) return;
-  const std::uint64_t bytes = CacheSizeIn(text);
+  // The topology is written back in units of at least 1K, so bytes are rounded down to those.
+  const std::uint64_t bytes = ParseByteSize(text).value_or(0) / 1024 * 1024;
   if (placement.IsHome()) {
     map.Complain(map.LineOf(kEvictAbove),
                  "a home never evicts, because it may hold jobs and locks; give the cache a "
                  "placement without \"home\"");
-  } else if (bytes < kCacheBytesLeast) {
-    map.Complain(map.LineOf(kEvictAbove),
-                 "\"evict_above\" is " + Quoted(text) +
-                     "; give a whole number and a unit, from 64K to 1024T, such as 1536M or 10G");
+  } else if (bytes < kCacheBytesLeast || bytes > kCacheBytesMost) {
+    map.Complain(
+        map.LineOf(kEvictAbove),
+        "\"evict_above\" is " + Quoted(text) +
+            "; give a whole number and a unit, or bytes, from 64K to 1024T, such as 1536M or 10G");
   } else {
     placement.evict_above = bytes;
   }

@@ -449,12 +449,12 @@ class Reader {
     YamlMap map(*entry, "limits", mistakes_);
     Limits& limits = topology_.limits;
     limits.key_bytes =
-        static_cast<std::uint32_t>(map.Number("key_bytes", kKeyBytes, limits.key_bytes));
+        static_cast<std::uint32_t>(map.Size("key_bytes", kKeyBytes, limits.key_bytes));
     limits.value_bytes =
-        static_cast<std::uint32_t>(map.Number("value_bytes", kValueBytes, limits.value_bytes));
+        static_cast<std::uint32_t>(map.Size("value_bytes", kValueBytes, limits.value_bytes));
     limits.held_percent =
         static_cast<std::uint32_t>(map.Number("held_percent", {0, 90}, limits.held_percent));
-    limits.held_bytes = map.Number("held_bytes", {0, std::uint64_t{1} << 50}, 0);
+    limits.held_bytes = map.Size("held_bytes", {0, std::uint64_t{1} << 50}, 0);
     if (const std::string why = ObjectionToSizes(topology_); !why.empty())
       top.Complain(entry->line, why);
     map.Finish();

@@ -1,6 +1,7 @@
 #include "topology/yaml_map.h"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <numeric>
 #include <system_error>
@@ -35,6 +36,11 @@ std::optional<std::uint64_t> ParseNumber(const std::string& text) {
   const auto [stop, error] = std::from_chars(text.data(), end, number);
   if (error != std::errc() || stop != end) return {};
   return number;
+}
+
+std::string InLowerCase(std::string text) {
+  for (char& one : text) one = static_cast<char>(std::tolower(static_cast<unsigned char>(one)));
+  return text;
 }
 
 std::string JoinedWords(const std::vector<std::string>& words) {
@@ -92,6 +98,16 @@ std::uint64_t YamlMap::Number(const std::string& key, NumberRange range,
   return otherwise.value_or(0);
 }
 
+std::uint64_t YamlMap::Size(const std::string& key, NumberRange range, std::uint64_t otherwise) {
+  const std::string hint = RangeText(range) + " bytes, as in 16384 or 16Ki";
+  const std::string text = Word(key, hint, "");
+  if (text.empty()) return otherwise;
+  const std::optional<std::uint64_t> bytes = ParseByteSize(text);
+  if (bytes && *bytes >= range.low && *bytes <= range.high) return *bytes;
+  Complain(LineOf(key), '"' + key + "\" is " + Quoted(text) + "; it must be " + hint);
+  return otherwise;
+}
+
 std::string YamlMap::Word(const std::string& key, const std::string& hint,
                           std::optional<std::string> otherwise) {
   const YamlEntry* entry = Find(key);
@@ -120,7 +136,11 @@ std::size_t YamlMap::Choice(const std::string& key, const std::vector<std::strin
   const std::string hint = JoinedWords(words);
   const std::string word = Word(key, hint, words[otherwise]);
   if (word.empty()) return otherwise;
-  const auto found = std::ranges::find(words, word);
+  std::string meant = InLowerCase(word);
+  if (bool is_true = false; YAML::convert<bool>::decode(YAML::Node(meant), is_true)) {
+    if (std::ranges::count(words, meant) == 0) meant = is_true ? "true" : "false";
+  }
+  const auto found = std::ranges::find(words, meant);
   if (found != words.end()) return static_cast<std::size_t>(found - words.begin());
   Complain(LineOf(key), '"' + key + "\" is " + Quoted(word) + "; it must be " + hint);
   return otherwise;
@@ -183,6 +203,24 @@ std::vector<YamlEntry> EntriesOf(const YAML::Node& map, int line) {
                        mark.is_null() ? line : mark.line + 1, pair.second});
   }
   return entries;
+}
+
+std::optional<std::uint64_t> ParseByteSize(const std::string& text) {
+  std::uint64_t count = 0;
+  const char* const end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), end, count);
+  if (parsed.ec != std::errc()) return std::nullopt;
+  std::string unit = InLowerCase({parsed.ptr, end});
+  std::erase(unit, ' ');
+  if (unit.ends_with('b')) unit.pop_back();
+  if (unit.empty()) return count;
+  const std::size_t place = std::string_view("kmgt").find(unit.front());
+  if (place == std::string_view::npos || (unit.size() > 1 && unit.substr(1) != "i")) {
+    return std::nullopt;
+  }
+  const std::size_t shift = 10 * (place + 1);
+  if (count > UINT64_MAX >> shift) return std::nullopt;
+  return count << shift;
 }
 
 std::string Quoted(const std::string& text) {

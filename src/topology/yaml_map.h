@@ -44,12 +44,15 @@ class YamlMap {
   // else 0 or "".
   std::uint64_t Number(const std::string& key, NumberRange range,
                        std::optional<std::uint64_t> otherwise = {});
+  // Returns the bytes of a text that ParseByteSize takes.
+  std::uint64_t Size(const std::string& key, NumberRange range, std::uint64_t otherwise);
   std::string Word(const std::string& key, const std::string& hint,
                    std::optional<std::string> otherwise = {});
   std::string Name(const std::string& key);
   // Of "90s", "30m", "24h" or "7d"; 0 when the key is not there.
   std::uint32_t Seconds(const std::string& key);
-  // The number that the chosen word stands for.
+  // The number that the chosen word stands for. The file may write it in any case, and may write
+  // "true" and "false" as any boolean of YAML, such as yes or off.
   std::size_t Choice(const std::string& key, const std::vector<std::string>& words,
                      std::size_t otherwise);
   // The entries of a mapping inside this one; their keys are free, at most `most` of them.
@@ -79,6 +82,9 @@ class YamlMap {
 
 // The pairs of a mapping in the order of the file; keys that are not plain words are "".
 std::vector<YamlEntry> EntriesOf(const YAML::Node& map, int line);
+
+// Reads a whole number of bytes, or one with a unit: 10G, 10GB, 10Gi and 10 GiB are all 10 << 30.
+std::optional<std::uint64_t> ParseByteSize(const std::string& text);
 
 // "\"text\"" for messages, cut when it is long.
 std::string Quoted(const std::string& text);

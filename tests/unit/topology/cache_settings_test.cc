@@ -24,7 +24,8 @@ std::string MistakesOfCache(const std::string& size, const std::string& of_space
 }
 
 TEST(CacheSettingsTest, SizesAreReadAsPeopleWriteThemAndWrittenBack) {
-  for (const char* const size : {"10G", "10g", "10gb", "10 GiB", "10240M", "'10GB'"}) {
+  for (const char* const size :
+       {"10G", "10g", "10gb", "10 GiB", "10240M", "'10GB'", "10Gi", "10737418240", "10737418999"}) {
     const Topology read = std::get<Topology>(ParseWithCache(size));
     EXPECT_EQ(read.placements[0].evict_above, std::uint64_t{10} << 30) << size;
     EXPECT_THAT(WriteTopology(read), testing::HasSubstr("evict_above: 10G}"));
@@ -33,7 +34,8 @@ TEST(CacheSettingsTest, SizesAreReadAsPeopleWriteThemAndWrittenBack) {
 }
 
 TEST(CacheSettingsTest, ASizeThatCouldBeMisreadIsRefused) {
-  for (const char* const size : {"10", "1.5G", "0G", "-1G", "1K", "G", "10Gbit", "99999999999T"})
+  for (const char* const size :
+       {"10", "1.5G", "0G", "-1G", "1K", "G", "10Gbit", "99999999999T", "1025T", "10i"})
     EXPECT_THAT(MistakesOfCache(size), testing::HasSubstr("a whole number and a unit")) << size;
 }
 

@@ -259,6 +259,7 @@ TEST(TopologyTextTest, NumbersHaveRanges) {
   refuses("weight: 50", "weight: 10001", "0 to 10000");
   refuses("us-east: 2", "us-east: 0", "1 to 32");
   refuses("key_bytes: 512", "key_bytes: 16385", "1 to 16384");
+  EXPECT_EQ(MistakesAfter("512, value_bytes: 4096", "1K, value_bytes: 1Mi, held_bytes: 20Gi"), "");
   refuses("value_bytes: 4096", "value_bytes: 16777217", "1 to 16777216");
   refuses("epoch: 7", "epoch: 0", "1 to 9223372036854775807");
   refuses("epoch: 7", "epoch: [7]", "1 to 9223372036854775807");
@@ -320,8 +321,8 @@ TEST(TopologyTextTest, ADefaultNamespaceIsRequired) {
 }
 
 TEST(TopologyTextTest, WordsOfNamespacesAreChecked) {
-  EXPECT_EQ(MistakesAfter("policy: lww", "policy: lww, grow_only: yes"),
-            "f:21: namespace packages: \"grow_only\" is \"yes\"; it must be false or true\n");
+  EXPECT_EQ(MistakesAfter("policy: lww", "policy: lww, grow_only: maybe"),
+            "f:21: namespace packages: \"grow_only\" is \"maybe\"; it must be false or true\n");
   EXPECT_EQ(MistakesAfter("policy: lww", "policy: last"),
             "f:21: namespace packages: \"policy\" is \"last\"; it must be siblings or lww\n");
   EXPECT_EQ(MistakesAfter("durability: os", "durability: none"),

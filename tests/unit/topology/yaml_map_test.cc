@@ -25,6 +25,25 @@ TEST_F(YamlMapTest, AValueThatIsThereWinsOverTheDefault) {
   EXPECT_EQ(Told(), "");
 }
 
+TEST_F(YamlMapTest, AChoiceIsReadInAnyCaseAndABooleanInAnySpelling) {
+  YamlMap map = Open("{a: True, b: 'TRUE', c: yes, d: On, e: False, f: no, g: OFF, h: Strict}");
+  for (const char* key : {"a", "b", "c", "d"}) EXPECT_EQ(map.Choice(key, {"false", "true"}, 0), 1U);
+  for (const char* key : {"e", "f", "g"}) EXPECT_EQ(map.Choice(key, {"false", "true"}, 1), 0U);
+  EXPECT_EQ(map.Choice("h", {"loose", "strict"}, 0), 1U);
+  EXPECT_EQ(Told(), "");
+  map.Choice("c", {"loose", "strict"}, 0);
+  EXPECT_EQ(Told(), "f:1: thing: \"c\" is \"yes\"; it must be loose or strict\n");
+}
+
+TEST_F(YamlMapTest, ASizeIsInBytesUnlessItHasAUnit) {
+  for (const char* text : {"1048576", "1048576B", "1024k", "1M", "1Mi", "1mb", "1 MiB"})
+    EXPECT_EQ(ParseByteSize(text), 1U << 20) << text;
+  for (const char* text : {"", "M", "-1", "1.5M", "1e6", "1iB", "1MBB", "1Mbit", "16777216T"})
+    EXPECT_FALSE(ParseByteSize(text)) << text;
+  EXPECT_EQ(Open("size: 2K").Size("size", {1, 2047}, 5), 5U);
+  EXPECT_EQ(mistakes_.size(), 1U);
+}
+
 TEST_F(YamlMapTest, AWrongValueIsToldOnceAndReadAsTheDefault) {
   YamlMap map = Open("size: ten");
   EXPECT_EQ(map.Number("size", {1, 9}, 5), 5U);
