@@ -71,8 +71,9 @@ target_compile_options(meridian_cli PRIVATE -Wno-restrict)
 set_source_files_properties(src/io/security/hmac_signer.cc PROPERTIES
                             SKIP_UNITY_BUILD_INCLUSION ON)
 
-# Only the command line uses libcurl. In an object with others, this would make the servers load it.
-set_source_files_properties(src/io/http/http_client.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Only the command line uses libcurl. In an object with others, these would make the servers load it.
+set_source_files_properties(src/io/http/http_client.cc src/io/redis/redis_url.cc
+                            src/io/url/url_encoding.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # It has the console's page in it: who edits that compiles this file alone.
 set_source_files_properties(src/io/http/console_file.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

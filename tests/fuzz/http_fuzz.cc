@@ -7,6 +7,7 @@
 #include "fuzz/fuzzing.h"
 #include "io/http/base64.h"
 #include "io/http/http_routes.h"
+#include "io/url/url_decoding.h"
 
 namespace meridian::fuzz {
 namespace {

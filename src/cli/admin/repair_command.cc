@@ -17,6 +17,7 @@
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
+#include "io/url/url_encoding.h"
 #include "topology/links.h"
 
 namespace meridian::cli {
@@ -53,16 +54,10 @@ Result<json> AskGateway(const topology::Gateway& gateway, const io::HttpCall& ca
       gateway.name + ": " + (why.empty() ? "the gateway does not support this request" : why));
 }
 
-// A key's path without what is before the key.
-std::string Encoded(const std::string& text) {
-  const std::string path = io::KeyPath("default", text);
-  return path.substr(path.find("/kv/") + 4);
-}
-
 std::string OrderPath(const RepairOptions& options, const std::string& with) {
-  std::string path = "/repair?region=" + Encoded(with);
-  if (!options.space.empty()) path += "&namespace=" + Encoded(options.space);
-  if (!options.prefix.empty()) path += "&prefix=" + Encoded(options.prefix);
+  std::string path = "/repair?region=" + io::PercentEncoded(with);
+  if (!options.space.empty()) path += "&namespace=" + io::PercentEncoded(options.space);
+  if (!options.prefix.empty()) path += "&prefix=" + io::PercentEncoded(options.prefix);
   if (options.mends) path += "&mend=true";
   if (options.megabytes_per_second > 0) {
     const auto bytes = static_cast<std::uint64_t>(options.megabytes_per_second * 1e6);

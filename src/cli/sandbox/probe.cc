@@ -8,9 +8,9 @@
 #include "api/loading.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
-#include "io/http/percent_encoding.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
+#include "io/url/url_encoding.h"
 
 namespace meridian::cli {
 namespace {

@@ -5,10 +5,11 @@
 
 #include <array>
 #include <boost/algorithm/hex.hpp>
+#include <boost/algorithm/string/replace.hpp>
 #include <ctime>
 
 #include "base/bytes.h"
-#include "io/http/percent_encoding.h"
+#include "io/url/url_encoding.h"
 
 namespace meridian::io {
 namespace {
@@ -72,7 +73,7 @@ std::string S3AuthorizationOf(const std::string& canonical_request, const std::s
 
 SignedS3Request SignS3Request(const UnsignedS3Request& request, const S3Settings& settings,
                               WallTime now) {
-  const std::string path = PercentEncoded(request.path, "/");
+  const std::string path = boost::replace_all_copy(PercentEncoded(request.path), "%2F", "/");
   const std::string query = CanonicalQueryOf(request);
   const std::string timestamp = S3TimestampOf(now);
   std::map<std::string, std::string> headers{{"host", request.host},

@@ -7,6 +7,7 @@
 #include "io/http/http_answers.h"
 #include "io/http/repair_routes.h"
 #include "io/http/request_parameters.h"
+#include "io/url/url_decoding.h"
 
 namespace meridian::io {
 

@@ -6,8 +6,8 @@
 #include <boost/beast/core/string.hpp>
 
 #include "io/http/access_refusal.h"
-#include "io/http/percent_encoding.h"
 #include "io/security/environment_credentials.h"
+#include "io/url/url_encoding.h"
 
 namespace meridian::io {
 namespace {

@@ -14,6 +14,7 @@
 #include "io/http/unsupported_headers.h"
 #include "io/http/write_condition.h"
 #include "io/http/written_content.h"
+#include "io/url/url_decoding.h"
 
 namespace meridian::io {
 namespace {
@@ -175,43 +176,33 @@ bool IsOffered(std::string_view methods, http::verb method) {
 
 // A change of the topology: the file is the body, the epoch it is to be in the query.
 Result<api::Command> ReadChange(HttpRequest& request, ByteView query) {
-  std::uint64_t epoch = 0;
-  const bool is_named = Skip(query, "version=");
-  const char* const end = query.data() + query.size();
-  const auto parsed = std::from_chars(query.data(), end, epoch);
-  if (!is_named || parsed.ec != std::errc() || parsed.ptr != end) {
-    return Bad("a change needs the number of its epoch: /topology?version=2");
-  }
-  if (request.method() == http::verb::delete_) return api::Command(api::TakeBackTopology{epoch});
-  return api::Command(api::ApplyTopology{epoch, std::move(request.body())});
+  Result<Named> named = ParseNamed(query, {"version"});
+  if (!named) return named.failure();
+  const Result<std::uint64_t> epoch = NumberOf("version", (*named)["version"]);
+  if (!epoch) return Bad("a change needs the number of its epoch: /topology?version=2");
+  if (request.method() == http::verb::delete_) return api::Command(api::TakeBackTopology{*epoch});
+  return api::Command(api::ApplyTopology{*epoch, std::move(request.body())});
 }
 
-// Takes the parameter from either end of the query. The machine does not judge it.
-bool TakeCutOffParameter(ByteView& query) {
-  constexpr ByteView kLast = "&cut_off=fail";
-  if (query == kLast.substr(1)) {
-    query = {};
-  } else if (query.ends_with(kLast)) {
-    query.remove_suffix(kLast.size());
-  } else {
-    return Skip(query, "cut_off=fail&");
-  }
-  return true;
-}
-
-Result<api::Command> ReadRegionReadiness(ByteView query) {
-  if (query.empty()) return api::Command(api::GetRegionReadiness{});
+// The machine does not judge `cut_off`.
+Result<Route> RouteRegionReadiness(ByteView query, Shape shape) {
+  const Failure refusal =
+      Bad("the parameters are max_lag, in seconds, and cut_off: "
+          "/ready/region?max_lag=30&cut_off=fail");
+  const Result<Named> named = ParseNamed(query, {"max_lag", "cut_off"});
+  if (!named) return refusal;
+  shape.fails_if_cut_off = named->contains("cut_off");
+  if (shape.fails_if_cut_off && named->at("cut_off") != "fail") return refusal;
+  if (!named->contains("max_lag")) return Route{api::GetRegionReadiness{}, std::move(shape)};
+  const Bytes& lag = named->at("max_lag");
   double seconds = -1;
-  const bool is_named = Skip(query, "max_lag=");
-  const char* const end = query.data() + query.size();
-  const auto parsed = std::from_chars(query.data(), end, seconds, std::chars_format::fixed);
-  if (!is_named || parsed.ec != std::errc() || parsed.ptr != end ||
-      !(seconds >= 0 && seconds <= 1e9)) {
-    return Bad(
-        "the parameters are max_lag, in seconds, and cut_off: "
-        "/ready/region?max_lag=30&cut_off=fail");
+  const char* const end = lag.data() + lag.size();
+  const auto parsed = std::from_chars(lag.data(), end, seconds, std::chars_format::fixed);
+  if (parsed.ec != std::errc() || parsed.ptr != end || !(seconds >= 0 && seconds <= 1e9)) {
+    return refusal;
   }
-  return api::Command(api::GetRegionReadinessWithin{static_cast<std::uint64_t>(seconds * 1000)});
+  return Route{api::GetRegionReadinessWithin{static_cast<std::uint64_t>(seconds * 1000)},
+               std::move(shape)};
 }
 
 // A read or a write of the key that `path` names.
@@ -262,13 +253,13 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
                                std::uint32_t timeout_ms_max) {
   switch (path.page) {
     case Page::kKey: return ReadKeyCommand(request, std::move(path), query, timeout_ms_max);
+    case Page::kRegionReady:
     case Page::kTypes:  // a Route of their own
     case Page::kOpenApi:
     case Page::kConsole:
     case Page::kRedisReady:
     case Page::kHealth:  // answered without the machine
     case Page::kReady: return api::Command(api::GetReadiness{});
-    case Page::kRegionReady: return ReadRegionReadiness(query);
     case Page::kNodeReady: return api::Command(api::GetNodeReadiness{});
     case Page::kEvidence: return api::Command(api::GetEvidence{});
     case Page::kDisconnect:  // needs the same rights
@@ -357,11 +348,10 @@ Result<Route> RouteHistory(const HttpRequest& request, ByteView query) {
   if (const auto checked = RefuseExtras(request, {}, Page::kHistory); !checked) {
     return checked.failure();
   }
+  const Result<Named> named = ParseNamed(query, {"last"});
+  if (!named) return named.failure();
   Result<std::uint32_t> last = History::kIntervals;
-  if (!query.empty()) {
-    if (!Skip(query, "last=")) return Bad("the only parameter of this path is 'last'");
-    last = ParseNumber("last", query, History::kIntervals);
-  }
+  if (named->contains("last")) last = ParseNumber("last", named->at("last"), History::kIntervals);
   if (!last) return last.failure();
   return Route{api::GetStatus{}, {.page = Page::kHistory, .intervals = *last}};
 }
@@ -379,7 +369,7 @@ Result<Route> RouteOf(HttpRequest& request, Path path, ByteView query,
   Shape shape = ShapeOf(request, path.page);
   shape.file = path.file;
   if (path.page == Page::kRedisReady) shape.query = query;
-  shape.fails_if_cut_off = path.page == Page::kRegionReady && TakeCutOffParameter(query);
+  if (path.page == Page::kRegionReady) return RouteRegionReadiness(query, std::move(shape));
   auto command = CommandOf(request, std::move(path), query, timeout_ms_max);
   if (!command) return command.failure();
   return Route{std::move(*command), shape};
@@ -426,27 +416,6 @@ std::vector<OfferedPath> OfferedPaths() {
   for (const auto& [path, page] : pages) paths.push_back({path, MethodsOf(page)});
   paths.push_back({"/at/{process}/{path}", "GET, HEAD"});  // io/http/errand
   return paths;
-}
-
-Result<Bytes> PercentDecode(ByteView text) {
-  Bytes bytes;
-  bytes.reserve(text.size());
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      bytes.push_back(text[i]);
-      continue;
-    }
-    const ByteView digits = text.substr(i + 1, 2);
-    std::uint8_t byte = 0;
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-    if (digits.size() != 2 || error != std::errc() || end != digits.data() + 2) {
-      return Bad("the URL has a '%' without two hex digits: write % as %25");
-    }
-    bytes.push_back(static_cast<char>(byte));
-    i += 2;
-  }
-  return bytes;
 }
 
 std::variant<Route, HttpResponse> RouteRequest(HttpRequest request, std::uint32_t timeout_ms_max) {

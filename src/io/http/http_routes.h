@@ -123,7 +123,4 @@ std::vector<OfferedPath> OfferedPaths();
 // Where the request goes, or the error to answer it with.
 std::variant<Route, HttpResponse> RouteRequest(HttpRequest request, std::uint32_t timeout_ms_max);
 
-// What '%41' and the like stand for; kInvalidArgument if a '%' is not followed by two hex digits.
-Result<Bytes> PercentDecode(ByteView text);
-
 }  // namespace meridian::io

@@ -1,34 +1,11 @@
 #include "io/http/repair_routes.h"
 
-#include <algorithm>
 #include <charconv>
-#include <map>
 
-#include "io/http/http_routes.h"
 #include "io/http/request_parameters.h"
+#include "io/url/url_decoding.h"
 
 namespace meridian::io {
-
-Result<Named> ParseNamed(ByteView query, std::initializer_list<std::string_view> known) {
-  Named named;
-  while (!query.empty()) {
-    const ByteView pair = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(query.size(), pair.size() + 1));
-    const std::size_t equals = std::min(pair.size(), pair.find('='));
-    const Bytes name(pair.substr(0, equals));
-    Result<Bytes> value = PercentDecode(pair.substr(std::min(pair.size(), equals + 1)));
-    if (!value) return value.failure();
-    if (std::ranges::find(known, name) == known.end()) {
-      std::string message = "unknown query parameter \"" + name + "\": known are";
-      for (const std::string_view one : known) message += ' ' + std::string(one);
-      return Bad(message);
-    }
-    if (!named.emplace(name, std::move(*value)).second) {
-      return Bad(name + " is in the query twice: send one");
-    }
-  }
-  return named;
-}
 
 Result<std::uint64_t> NumberOf(const std::string& what, ByteView text) {
   std::uint64_t number = 0;

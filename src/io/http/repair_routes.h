@@ -8,17 +8,11 @@
 
 #pragma once
 
-#include <map>
-
 #include "api/command.h"
 #include "base/result.h"
 
 namespace meridian::io {
 
-using Named = std::map<Bytes, Bytes>;
-
-// The parameters by their names, of which there are no others than `known`.
-Result<Named> ParseNamed(ByteView query, std::initializer_list<std::string_view> known);
 Result<std::uint64_t> NumberOf(const std::string& what, ByteView text);
 
 // `id` is what follows /repair/. Failures are kInvalidArgument.

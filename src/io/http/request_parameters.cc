@@ -6,6 +6,8 @@
 #include <charconv>
 #include <limits>
 
+#include "io/url/url_decoding.h"
+
 namespace meridian::io {
 namespace {
 
@@ -63,22 +65,16 @@ std::optional<std::string> HeaderList(const HttpRequest& request, std::string_vi
 
 Result<Parameters> Parameters::Of(const HttpRequest& request, ByteView query,
                                   std::span<const std::string_view> own) {
+  Result<QueryParameters> given = ParseQuery(query);
+  if (!given) return given.failure();
   Parameters parameters(request);
-  while (!query.empty()) {
-    const ByteView pair = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(query.size(), pair.size() + 1));
-    if (pair.empty()) continue;
-    const std::size_t equals = std::min(pair.size(), pair.find('='));
-    Result<Bytes> name = PercentDecode(pair.substr(0, equals));
-    Result<Bytes> value = PercentDecode(pair.substr(std::min(pair.size(), equals + 1)));
-    if (!name) return name.failure();
-    if (!value) return value.failure();
-    const std::optional<std::string_view> known = KnownAs(*name, own);
-    if (!known) return UnknownParameter(*name, own);
+  for (auto& [name, value] : *given) {
+    const std::optional<std::string_view> known = KnownAs(name, own);
+    if (!known) return UnknownParameter(name, own);
     if (parameters.InQuery(*known)) {
       return Bad(std::string(*known) + " is in the query twice: send one");
     }
-    parameters.query_.emplace_back(*known, std::move(*value));
+    parameters.query_.emplace_back(*known, std::move(value));
   }
   return parameters;
 }

@@ -9,6 +9,7 @@
 #include "io/http/type_commands.h"
 #include "io/http/write_condition.h"
 #include "io/http/written_content.h"
+#include "io/url/url_decoding.h"
 
 namespace meridian::io {
 namespace {

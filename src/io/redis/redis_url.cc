@@ -1,30 +1,20 @@
 #include "io/redis/redis_url.h"
 
+#include <curl/curl.h>
+
 #include <charconv>
+#include <memory>
 #include <string_view>
 
-#include "base/host_port.h"
+#include "io/url/url_decoding.h"
 
 namespace meridian::io::redis {
 namespace {
 
 template <class Number>
-bool ReadWhole(std::string_view text, Number& number, int base = 10) {
-  const auto parsed = std::from_chars(text.begin(), text.end(), number, base);
-  return !text.empty() && parsed.ec == std::errc() && parsed.ptr == text.end();
-}
-
-// A percent sign without two hexadecimal digits behind it stands for itself.
-std::string DecodeUserInfo(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    std::uint8_t byte = 0;
-    const bool is_escape =
-        text[i] == '%' && i + 2 < text.size() && ReadWhole(text.substr(i + 1, 2), byte, 16);
-    decoded += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
-  }
-  return decoded;
+bool ReadWhole(std::string_view text, Number& number) {
+  const auto parsed = std::from_chars(text.begin(), text.end(), number);
+  return parsed.ec == std::errc() && parsed.ptr == text.end();
 }
 
 Failure NoRedisUrl(const std::string& why) {
@@ -33,39 +23,58 @@ Failure NoRedisUrl(const std::string& why) {
                   "; it has the form redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]");
 }
 
+// Returns an empty text if the URL lacks the part.
+std::string PartOfUrl(CURLU* url, CURLUPart part) {
+  char* text = nullptr;
+  if (curl_url_get(url, part, &text, 0) != CURLUE_OK) return {};
+  return std::unique_ptr<char, void (*)(void*)>(text, curl_free).get();
+}
+
+// `place` is HOST[:PORT][/DATABASE].
+Result<RedisUrl> WithPlace(RedisUrl url, const std::string& place) {
+  const std::unique_ptr<CURLU, void (*)(CURLU*)> parsed(curl_url(), curl_url_cleanup);
+  const CURLUcode code = curl_url_set(parsed.get(), CURLUPART_URL, ("redis://" + place).c_str(),
+                                      CURLU_NON_SUPPORT_SCHEME | CURLU_PATH_AS_IS);
+  const auto part = [&parsed](CURLUPart which) { return PartOfUrl(parsed.get(), which); };
+  const std::string port = part(CURLUPART_PORT);
+  if (code != CURLUE_OK || place.starts_with('/') ||
+      (!port.empty() && (!ReadWhole(port, url.port) || url.port == 0))) {
+    return NoRedisUrl("its host or port is wrong");
+  }
+  if (!(part(CURLUPART_QUERY) + part(CURLUPART_FRAGMENT)).empty()) {
+    return NoRedisUrl("it takes no parameters");
+  }
+  url.host = part(CURLUPART_HOST);
+  if (url.host.starts_with('[')) url.host = url.host.substr(1, url.host.size() - 2);
+  if (const std::string zone = part(CURLUPART_ZONEID); !zone.empty()) url.host += '%' + zone;
+  const std::string path = part(CURLUPART_PATH);
+  if (path.size() > 1 && !ReadWhole(path.substr(1), url.database.emplace())) {
+    return NoRedisUrl("its database is not a number");
+  }
+  return url;
+}
+
 }  // namespace
 
+// Passwords are pasted with slashes, spaces and at signs. libcurl refuses those, so it gets only
+// what follows the login.
 Result<RedisUrl> ParseRedisUrl(const std::string& text) {
   RedisUrl url;
   url.uses_tls = text.starts_with("rediss://");
   if (!url.uses_tls && !text.starts_with("redis://")) return NoRedisUrl("its scheme is wrong");
-  std::string_view rest = std::string_view(text).substr(text.find('/') + 2);
-  if (const std::size_t at = rest.rfind('@'); at != std::string_view::npos) {
-    const std::string_view who = rest.substr(0, at);
-    const std::size_t colon = who.find(':');
-    const bool has_colon = colon != std::string_view::npos;
-    if (has_colon) url.user = DecodeUserInfo(who.substr(0, colon));
-    url.password = DecodeUserInfo(has_colon ? who.substr(colon + 1) : who);
-    url.has_lone_password = !has_colon && !who.empty();
-    rest.remove_prefix(at + 1);
-  }
-  if (const std::size_t slash = rest.find('/'); slash != std::string_view::npos) {
-    const std::string_view database = rest.substr(slash + 1);
-    if (!database.empty() && !ReadWhole(database, url.database.emplace())) {
-      return NoRedisUrl("its database is not a number");
-    }
-    rest = rest.substr(0, slash);
-  }
-  const bool has_port = rest.find(':') != std::string_view::npos && !rest.ends_with(']');
-  const auto place = SplitHostPort(has_port ? std::string(rest) : std::string(rest) + ":6379");
-  if (!place) return NoRedisUrl("its host or port is wrong");
-  url.host = place->host;
-  url.port = place->port;
-  return url;
-}
-
-std::string ToString(const RedisUrl& url) {
-  return (url.uses_tls ? "rediss://" : "redis://") + JoinHostPort(url.host, url.port);
+  const std::string_view rest = std::string_view(text).substr(text.find('/') + 2);
+  const std::size_t at = rest.rfind('@');
+  if (at == std::string_view::npos) return WithPlace(std::move(url), std::string(rest));
+  const std::string_view login = rest.substr(0, at);
+  const std::size_t colon = login.find(':');
+  const bool has_colon = colon != std::string_view::npos;
+  const Result<Bytes> user = PercentDecode(has_colon ? login.substr(0, colon) : "");
+  const Result<Bytes> password = PercentDecode(has_colon ? login.substr(colon + 1) : login);
+  if (!user || !password) return NoRedisUrl("write a % in the user or password as %25");
+  url.user = *user;
+  url.password = *password;
+  url.has_lone_password = !has_colon && !login.empty();
+  return WithPlace(std::move(url), std::string(rest.substr(at + 1)));
 }
 
 }  // namespace meridian::io::redis

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "base/host_port.h"
 #include "base/result.h"
 
 namespace meridian::io::redis {
@@ -24,9 +25,11 @@ struct RedisUrl {
 };
 
 // User and password are percent-decoded. No error repeats any part of the text, which may be
-// secret.
+// secret. This uses libcurl, so it is for the command line only.
 Result<RedisUrl> ParseRedisUrl(const std::string& text);
 // Returns the scheme, the host and the port.
-std::string ToString(const RedisUrl& url);
+inline std::string ToString(const RedisUrl& url) {
+  return (url.uses_tls ? "rediss://" : "redis://") + JoinHostPort(url.host, url.port);
+}
 
 }  // namespace meridian::io::redis
