@@ -32,7 +32,7 @@ include(cmake/third_party.cmake)
 include(cmake/precompiled_headers.cmake)
 include(cmake/targets.cmake)
 
-meridian_library(base     third_party_cereal third_party_xxhash)
+meridian_library(base     third_party_cereal third_party_xxhash third_party_sodium)
 meridian_library(crdt     meridian_base)
 meridian_library(types    meridian_crdt meridian_base)
 meridian_library(homelog  meridian_base)

@@ -25,7 +25,7 @@ block(SCOPE_FOR VARIABLES PROPAGATE MERIDIAN_MISSING MERIDIAN_BOOST_VERSION)
     endif()
   endforeach()
 
-  foreach(library IN ITEMS yaml-cpp zmq zstd)
+  foreach(library IN ITEMS sodium yaml-cpp zmq zstd)
     find_library(MERIDIAN_LIBRARY_${library} ${library})
     mark_as_advanced(MERIDIAN_LIBRARY_${library})
     list(APPEND libraries ${MERIDIAN_LIBRARY_${library}})

@@ -26,6 +26,7 @@ endfunction()
 
 third_party(cereal HEADER cereal/cereal.hpp)
 third_party(xxhash HEADER xxhash.h)
+third_party(sodium HEADER sodium/utils.h LIBRARIES sodium)
 third_party(yaml HEADER yaml-cpp/yaml.h LIBRARIES yaml-cpp)
 third_party(json HEADER nlohmann/json.hpp)
 third_party(cli11 HEADER CLI/CLI.hpp)

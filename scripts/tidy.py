@@ -55,6 +55,7 @@ RESTRICTED_INCLUDES = [
     (r"nlohmann/.*", ["wan", "node", "io", "cli"], "JSON is for wan, node, io and cli"),
     (r"CLI/.*", ["cli"], "command lines are for apps and cli"),
     (r"cereal/.*", ["base/codec.h"], "use Encode and Decode of base/codec.h"),
+    (r"sodium(\.h|/.*)", ["base/base64url.cc"], "use the functions of base/base64url.h"),
     (r"xxhash\.h", ["base/hash.cc"], "use TokenOf and HashOf of base/hash.h"),
 ]
 

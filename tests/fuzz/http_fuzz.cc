@@ -4,8 +4,8 @@
 #include <boost/beast/http/parser.hpp>
 
 #include "api/command.h"
+#include "base/base64url.h"
 #include "fuzz/fuzzing.h"
-#include "io/http/base64.h"
 #include "io/http/http_routes.h"
 #include "io/url/url_decoding.h"
 
@@ -88,8 +88,12 @@ std::vector<Target> Targets() {
       {"RouteRequest", kRequests, Routes, 4},
       Of("PercentDecode", io::PercentDecode, EncodePercents, values),
       Of<Bytes>(
-          "DecodeBase64", io::DecodeBase64,
-          [](const Bytes& b) -> Bytes { return io::EncodeBase64(b); }, values),
+          "FromBase64",
+          [](ByteView text) -> Result<Bytes> {
+            if (auto bytes = FromBase64(text)) return *std::move(bytes);
+            return Fail(ErrorCode::kInvalidArgument, "not base64");
+          },
+          [](const Bytes& b) -> Bytes { return ToBase64(b); }, values),
   };
 }
 

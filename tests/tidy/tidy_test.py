@@ -166,7 +166,7 @@ class TidyTest(unittest.TestCase):
                ("sim", "random"), ("local", "unordered_map"), ("local", "yaml-cpp/yaml.h"),
                ("local", "nlohmann/json.hpp"), ("node", "CLI/CLI.hpp"), ("crdt", "cereal/cereal.hpp"),
                ("base", "cereal/cereal.hpp"), ("crdt", "xxhash.h"), ("node", "spdlog/spdlog.h"),
-               ("node", "condition_variable"), ("sim", "prometheus/registry.h")]
+               ("node", "condition_variable"), ("sim", "prometheus/registry.h"), ("io", "sodium.h")]
         for folder, header in bad:
             self.says({f"src/{folder}/a.h": HEADER + f"#include <{header}>\n"},
                       f"src/{folder}/a.h:5:", f"<{header}>")

@@ -6,12 +6,12 @@
 #include <optional>
 
 #include "api/pages.h"
+#include "base/base64url.h"
 #include "base/utf8.h"
 #include "cli/exit_codes.h"
 #include "cli/progress.h"
 #include "cli/text.h"
 #include "crdt/kind_traits.h"
-#include "io/http/base64.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 
@@ -40,7 +40,7 @@ std::optional<Page> PageOrComplain(const ClientAnswer& answer, int& exit_code) {
 // Values and names as HTTP shows them: base64 if they are not UTF-8.
 Json ValueJson(const Bytes& value) {
   if (Utf8Prefix(value) == value.size()) return {{"value", value}};
-  return {{"value", io::EncodeBase64(value)}, {"encoding", "base64"}};
+  return {{"value", ToBase64(value)}, {"encoding", "base64"}};
 }
 
 Json NameJson(const Bytes& name) {

@@ -10,9 +10,9 @@
 #include <optional>
 #include <utility>
 
+#include "base/base64url.h"
 #include "io/archive/s3_signature.h"
 #include "io/archive/s3_xml.h"
-#include "io/http/base64.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 
@@ -90,7 +90,7 @@ Result<BodyDigests> DigestsOfBody(const S3Request& request) {
   MERIDIAN_CHECK(!sha256->empty());
   const Result<Bytes> md5 = request.method == "PUT" ? DigestOfBody(request, EVP_md5()) : Bytes();
   if (!md5) return md5.failure();
-  return BodyDigests{boost::algorithm::hex_lower(*sha256), EncodeBase64(*md5)};
+  return BodyDigests{boost::algorithm::hex_lower(*sha256), ToBase64(*md5)};
 }
 
 // How one try of a request has ended.

@@ -1,7 +1,7 @@
 #include "io/http/answer_bodies.h"
 
+#include "base/base64url.h"
 #include "base/utf8.h"
-#include "io/http/base64.h"
 
 namespace meridian::io {
 namespace {
@@ -27,7 +27,7 @@ OrderedJson ErrorBody(std::string_view code, std::string_view message) {
 
 OrderedJson ValueBody(Bytes value) {
   if (Utf8Prefix(value) == value.size()) return {{"value", std::move(value)}};
-  return {{"value", EncodeBase64(value)}, {"encoding", "base64"}};
+  return {{"value", ToBase64(value)}, {"encoding", "base64"}};
 }
 
 OrderedJson RefusalBody(const api::ClientAnswer& answer, std::string_view nothing) {

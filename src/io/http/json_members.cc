@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "io/http/base64.h"
+#include "base/base64url.h"
 #include "io/http/json_body.h"
 
 namespace meridian::io {
@@ -41,9 +41,9 @@ Result<Bytes> TakeValue(JsonMembers& members) {
   if (encoding->second != "base64") {
     return BadJson(R"("encoding" must be "base64", or left out)");
   }
-  Result<Bytes> decoded = DecodeBase64(value->second);
+  std::optional<Bytes> decoded = FromBase64(value->second);
   if (!decoded) return BadJson("\"value\" is not base64");
-  return decoded;
+  return *std::move(decoded);
 }
 
 }  // namespace meridian::io

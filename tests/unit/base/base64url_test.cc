@@ -48,5 +48,36 @@ TEST(Base64UrlTest, RefusesWhatIsNotTheOneEncoding) {
   EXPECT_FALSE(FromBase64Url("Zm\xffv"));
 }
 
+TEST(Base64Test, GivesTheVectorsOfRfc4648) {
+  const std::pair<Bytes, Bytes> vectors[] = {{"", ""},
+                                             {"f", "Zg=="},
+                                             {"fo", "Zm8="},
+                                             {"foo", "Zm9v"},
+                                             {"foob", "Zm9vYg=="},
+                                             {"fooba", "Zm9vYmE="},
+                                             {"\xff\xfe\xfb", "//77"}};
+  for (const auto& [bytes, text] : vectors) {
+    EXPECT_EQ(ToBase64(bytes), text);
+    EXPECT_EQ(FromBase64(text), bytes) << text;
+    EXPECT_EQ(FromBase64(text.substr(0, text.find('='))), bytes) << text;
+  }
+}
+
+TEST(Base64Test, EveryByteAndLengthComesBack) {
+  Bytes bytes;
+  for (int i = 0; i < 300; ++i) {
+    bytes.push_back(static_cast<char>(i * 7));
+    ASSERT_EQ(FromBase64(ToBase64(bytes)), bytes) << i;
+  }
+}
+
+TEST(Base64Test, RefusesWhatIsNotBase64) {
+  for (const char* text : {"Z", "Zg=", "Zm9vY", "Zm 9v", "Zm9v\n", "=", "====", "A=BC",
+                           "Zm9v====", "Zg==Zg==", "Zm9-", "Z*9v", "\xff\xff\xff\xff"}) {
+    EXPECT_FALSE(FromBase64(text)) << text;
+  }
+  EXPECT_FALSE(FromBase64(ByteView("Zm9\0", 4)));
+}
+
 }  // namespace
 }  // namespace meridian
