@@ -40,7 +40,8 @@ meridian_library(topology meridian_crdt meridian_base third_party_yaml)
 meridian_library(api      meridian_topology meridian_crdt meridian_base)
 meridian_library(redis    meridian_api meridian_types meridian_base third_party_lua
                           third_party_mpack third_party_openssl)
-meridian_library(local    meridian_api meridian_topology meridian_types meridian_crdt meridian_base)
+meridian_library(local    meridian_api meridian_topology meridian_types meridian_crdt meridian_base
+                          third_party_json)
 meridian_library(wan      meridian_local meridian_api meridian_topology meridian_crdt meridian_base
                           third_party_json)
 meridian_library(node     meridian_wan meridian_local meridian_api meridian_topology meridian_types

@@ -52,7 +52,7 @@ RESTRICTED_INCLUDES = [
     (r"random", ["io"], "take a Random& (base/random.h)"),
     (r"unordered_(map|set)", ["io"], "use std::map or a sorted vector: the order must not leak"),
     (r"yaml-cpp/.*", ["topology"], "topology text is read in src/topology"),
-    (r"nlohmann/.*", ["wan", "node", "io", "cli"], "JSON is for wan, node, io and cli"),
+    (r"nlohmann/.*", ["local", "wan", "node", "io", "cli"], "JSON is for local, wan, node, io and cli"),
     (r"CLI/.*", ["cli"], "command lines are for apps and cli"),
     (r"cereal/.*", ["base/codec.h"], "use Encode and Decode of base/codec.h"),
     (r"sodium(\.h|/.*)", ["base/base64url.cc"], "use the functions of base/base64url.h"),

@@ -72,15 +72,7 @@ ClientAnswer JudgeReadiness(const topology::Ring& ring, const ReadinessEvidence&
     reason = "this region is " + SecondsText(lag_ms) + " s behind, and another is within max_lag";
   }
   if (!reason.empty()) return Refused(Status::kUnavailable, std::move(reason));
-  std::string body = R"({"status":"ready")";
-  if (evidence.is_isolated) body += R"(,"isolated":true)";
-  if (evidence.lag_ms) body += R"(,"lag_seconds":)" + SecondsText(lag_ms);
-  if (evidence.without_quorum != 0) {
-    body += R"(,"partitions_without_quorum":)" + std::to_string(evidence.without_quorum);
-  }
-  if (evidence.without_room != 0)
-    body += R"(,"partitions_without_room":)" + std::to_string(evidence.without_room);
-  return {.values = {body + '}'}};
+  return {};
 }
 
 }  // namespace meridian::api

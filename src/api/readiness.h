@@ -33,7 +33,7 @@ struct ReadinessEvidence {
 
 bool HasEnoughQuorums(std::size_t partitions, std::size_t without_quorum);
 
-// kUnavailable with the reason, or kOk with one value: a JSON object.
+// kUnavailable with the reason, or else kOk.
 ClientAnswer JudgeReadiness(const topology::Ring& ring, const ReadinessEvidence& evidence,
                             std::optional<std::uint64_t> max_lag_ms = std::nullopt);
 

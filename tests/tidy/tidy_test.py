@@ -164,7 +164,7 @@ class TidyTest(unittest.TestCase):
                ("local", "thread"), ("node", "mutex"), ("crdt", "atomic"), ("sim", "future"),
                ("client", "sys/socket.h"), ("node", "unistd.h"), ("node", "fstream"),
                ("sim", "random"), ("local", "unordered_map"), ("local", "yaml-cpp/yaml.h"),
-               ("local", "nlohmann/json.hpp"), ("node", "CLI/CLI.hpp"), ("crdt", "cereal/cereal.hpp"),
+               ("api", "nlohmann/json.hpp"), ("node", "CLI/CLI.hpp"), ("crdt", "cereal/cereal.hpp"),
                ("base", "cereal/cereal.hpp"), ("crdt", "xxhash.h"), ("node", "spdlog/spdlog.h"),
                ("node", "condition_variable"), ("sim", "prometheus/registry.h"), ("io", "sodium.h")]
         for folder, header in bad:

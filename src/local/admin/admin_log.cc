@@ -1,6 +1,7 @@
 #include "local/admin/admin_log.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "api/request_rules.h"
 #include "api/token_id.h"
@@ -10,11 +11,11 @@ namespace meridian::local {
 namespace {
 
 api::ClientAnswer ListOfRevocations(const RecordSet::Records& revoked) {
-  std::string ids;
+  auto ids = nlohmann::json::array();
   for (const auto& [id, nothing] : revoked) {
-    if (api::IsTokenId(id)) ids.append(ids.empty() ? "\"" : ",\"").append(id).append("\"");
+    if (api::IsTokenId(id)) ids.push_back(id);
   }
-  return {.values = {R"({"revoked":[)" + ids + "]}"}};
+  return {.values = {nlohmann::json{{"revoked", std::move(ids)}}.dump()}};
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "local/upgrade/upgrade.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <string>
 
 #include "api/request_rules.h"
@@ -20,7 +21,7 @@ constexpr Duration kFinalizeTimeout = std::chrono::seconds(10);
 constexpr Duration kProposersApart = std::chrono::milliseconds(250);
 
 api::ClientAnswer Finalized() {
-  return {.values = {R"({"format":)" + std::to_string(kNewestFormat) + "}"}};
+  return {.values = {nlohmann::json{{"format", kNewestFormat}}.dump()}};
 }
 
 }  // namespace

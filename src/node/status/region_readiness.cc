@@ -1,11 +1,22 @@
 #include "node/status/region_readiness.h"
 
+#include <nlohmann/json.hpp>
+
 #include "api/survey.h"
 
 namespace meridian::node {
 namespace {
 
 constexpr Duration kStandingLastsFor = std::chrono::seconds(3);
+
+std::string ReadyRegionJson(const api::ReadinessEvidence& evidence) {
+  nlohmann::ordered_json body = {{"status", "ready"}};
+  if (evidence.is_isolated) body["isolated"] = true;
+  if (evidence.lag_ms) body["lag_seconds"] = static_cast<double>(*evidence.lag_ms) / 1000;
+  if (evidence.without_quorum != 0) body["partitions_without_quorum"] = evidence.without_quorum;
+  if (evidence.without_room != 0) body["partitions_without_room"] = evidence.without_room;
+  return body.dump();
+}
 
 }  // namespace
 
@@ -34,7 +45,9 @@ api::ClientAnswer RegionReadiness::Answer(Moment now, const topology::Ring& ring
   }
   evidence.is_isolated =
       !evidence.lag_ms && !api::PeersOf(ring.topology(), ring.self().region).empty();
-  return api::JudgeReadiness(ring, evidence, max_lag_ms);
+  api::ClientAnswer answer = api::JudgeReadiness(ring, evidence, max_lag_ms);
+  if (answer.status == api::Status::kOk) answer.values = {ReadyRegionJson(evidence)};
+  return answer;
 }
 
 }  // namespace meridian::node

@@ -24,6 +24,24 @@ TEST(RegionReadinessTest, ARegionIsReadyOnceItHoldsWhatTheOthersHeld) {
   EXPECT_THAT(readiness.Answer(At(0s), ring, 1).message, HasSubstr("lack a quorum"));
 }
 
+TEST(RegionReadinessTest, AReadyRegionSaysWhatIsAmiss) {
+  topology::Topology topology = ThreeRegions(3);
+  topology.partition_bits = 6;
+  const topology::Ring ring(topology, Node(1));
+  RegionReadiness readiness;
+  readiness.OnReturn({true, 0});
+  EXPECT_THAT(
+      readiness.Answer(At(0s), ring, 2, std::nullopt, 1).values,
+      testing::ElementsAre(R"({"status":"ready","isolated":true,)"
+                           R"("partitions_without_quorum":2,"partitions_without_room":1})"));
+  local::RegionStanding standing;
+  standing.hears_others = true;
+  standing.lag_ms = 9050;
+  readiness.OnStanding(At(0s), {}, standing);
+  EXPECT_THAT(readiness.Answer(At(0s), ring, 0).values,
+              testing::ElementsAre(R"({"status":"ready","lag_seconds":9.05})"));
+}
+
 TEST(RegionReadinessTest, ADrainedRegionSendsItsClientsAway) {
   topology::Topology topology = ThreeRegions(3);
   topology.regions[0].state = topology::RegionState::kDrained;
