@@ -92,7 +92,9 @@ Result<char> ChooseDelimiter(const CsvReader& reader, ByteView delimiters, ByteV
                   " to start there, or name another --key-column or --format");
   }
   if (reader.PeekLine().find_first_of(delimiters) == ByteView::npos) {
-    return refuse("has one column; separate columns by commas, semicolons or tabs");
+    return refuse(
+        "has one column; separate columns by commas, semicolons or tabs, or remove this line if "
+        "JSON Lines follow it");
   }
   return refuse("has no column " + Excerpt(key) +
                 "; pass --key-column NAME with --value-column NAME or --row-as-json, or add the "

@@ -59,6 +59,8 @@ TEST(JsonDocumentsTest, ARefusalNamesTheLineAndTheCause) {
                 testing::AllOf(testing::StartsWith("line 2: "), testing::HasSubstr(cause)));
   }
   EXPECT_THAT(DocumentsOutcome(R"({"id": 1})", {}), testing::HasSubstr("pass --key-column"));
+  EXPECT_THAT(DocumentsOutcome("// Exported\n{\"id\": 1}", {.key_column = "id"}),
+              testing::HasSubstr("remove this line if JSON Lines follow"));
 }
 
 }  // namespace
