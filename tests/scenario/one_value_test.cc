@@ -102,6 +102,24 @@ TEST_P(OneValueTest, ATtlIsOfTheWholeNumber) {
   EXPECT_EQ(InRedis(), "nil");
 }
 
+TEST_P(OneValueTest, AnIncrementEndsWithItsValueAlsoAtAReplicaThatLacksIt) {
+  const std::vector<ProcessId> replicas = regions_.s.PrimariesOf(1, "k", "last");
+  for (const bool lacks_it : {false, true}) {
+    if (lacks_it) regions_.s.Cut(replicas[0], replicas[2]);
+    if (lacks_it) regions_.s.Cut(replicas[1], replicas[2]);
+    regions_.Say(replicas[0], IsField() ? "HSETEX k EX 5 FIELDS 1 n 100" : "SET k 100 EX 5");
+    regions_.s.Heal();
+    EXPECT_THAT(regions_.s.Ask(replicas[2], api::KeyCommand(api::Increment{OnCounter(), 1})).values,
+                ElementsAre("101"));
+    regions_.s.RunFor(std::chrono::seconds(4));
+    EXPECT_EQ(InRedis(), "101");
+    regions_.s.RunFor(std::chrono::seconds(2));
+    EXPECT_EQ(InRedis(), "nil") << lacks_it;
+    regions_.s.RunFor(std::chrono::seconds(100));
+    EXPECT_EQ(InRedis(), "nil") << lacks_it;
+  }
+}
+
 TEST_P(OneValueTest, TheHalvesCanBeAskedFor) {
   SetUpThree();
   api::OnKey value = On();

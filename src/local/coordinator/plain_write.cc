@@ -21,6 +21,7 @@ PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& ord
     : kind_(crdt::KindOfLife(order.key.element).value_or(crdt::KindOf(order.key.element))),
       view_(replica.ring().topology().FindNamespace(order.key.space)->policy,
             EpochMilliseconds(now)) {
+  if (stands_in) TakeNumber(order);
   if (stands_in || kind_ == crdt::Kind::kRegister || order.As<types::HeaderEdit>() != nullptr)
     return;
   LocalRows rows(replica, turn);
@@ -31,6 +32,7 @@ PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& ord
   if (edit == nullptr) return;
   may_end_with_era_ = replica.ring().Supports(Capability::kCommutingUpdates);
   if (JoinsIncrements(replica.ring(), order.key.space)) ReadValueBeside(rows, order.key);
+  TakeNumber(order);
   if (edit->target != CellEdit::Target::kOwn) return;
   std::forward_list<crdt::Row> found;
   const auto find = [&](const Bytes& cell) -> const crdt::Row& {
@@ -51,10 +53,27 @@ void PlainWrite::ReadValueBeside(LocalRows& rows, const crdt::RowKey& cell) {
     extent_.Merge(types::ExtentOfValue(value, view_.now_ms()));
 }
 
+// A number that is later than all of this copy has replaced what the copy shows.
+void PlainWrite::TakeNumber(const PutOrder& order) {
+  const crdt::Stamp era = order.lineage.era;
+  if (order.As<CellEdit>() == nullptr || era <= extent_.highest_era) return;
+  extent_ = {true,
+             era,
+             era,
+             era,
+             crdt::OrNoDeadline(order.lineage.deadline_ms),
+             true,
+             std::max(extent_.latest, era)};
+}
+
 bool PlainWrite::Judge(const crdt::Row& held, const PutOrder& order) {
   if (const auto* const header = order.As<types::HeaderEdit>()) {
     view_.SetHeader(kind_, held);
     extent_ = header->extent;
+  } else if (order.As<crdt::NewEnd>() != nullptr && kind_ != crdt::Kind::kRegister) {
+    const crdt::Row visible = view_.WithoutHidden(kind_, held);
+    view_.SetHeader(kind_, crdt::TimersOf(visible));
+    extent_ = types::ExtentOfValue(visible, view_.now_ms());
   } else if (order.FollowsFromHeld()) {
     view_.SetHeader(kind_, crdt::TimersOf(held));
     extent_ = types::ExtentOfValue(held, view_.now_ms());
@@ -75,6 +94,7 @@ crdt::Stamp PlainWrite::Complete(const crdt::Row& held, PutOrder& order, crdt::S
     next = rules.HeaderAfter(*header, stamp);
   } else if (const auto* const end = order.As<crdt::NewEnd>()) {
     next = rules.HeaderAfter({extent_, false, end->expires_ms}, stamp);
+    next.lineage = order.lineage;
   } else if (const auto* const cell = order.As<CellEdit>()) {
     crdt::Lineage lineage = rules.Inherit(extent_, stamp, types::Writer::kPlain);
     lineage.ends_with_era = may_end_with_era_ && rules.EndsWithEra(extent_, lineage);

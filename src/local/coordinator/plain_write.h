@@ -1,5 +1,6 @@
 // Applies the rules of eras (types/writes.h) to a write outside the sequencer, by what the
-// coordinator's own copy has of the key. A stand-in has nothing.
+// coordinator's own copy has of the key. A stand-in has nothing. An increment's order may bring
+// the lineage of the number that a quorum holds, and a field's timer brings that of its value.
 //
 //     PlainWrite write(now, replica, turn, order, stands_in);     reads other rows of the key
 //     write.Judge(held, order)
@@ -32,6 +33,7 @@ class PlainWrite {
 
  private:
   void ReadValueBeside(LocalRows& rows, const crdt::RowKey& cell);
+  void TakeNumber(const PutOrder& order);
   types::WriteRules Rules() const { return {view_, kind_, timers_}; }
 
   crdt::Kind kind_;

@@ -8,6 +8,7 @@
 #include "crdt/kind_traits.h"
 #include "crdt/sole_value.h"
 #include "crdt/types/counter.h"
+#include "crdt/types/lww_register.h"
 #include "local/coordinator/increments_beside.h"
 #include "node/requests/outcome_answer.h"
 #include "types/entry_reader.h"
@@ -17,6 +18,8 @@ namespace meridian::node {
 namespace {
 
 constexpr std::uint32_t kFirstRowsOfAnExpiry = 32;
+// An increment goes on without the value beside it after this part of its time.
+constexpr int kPartOfTimeForTheValue = 4;
 
 bool IsGet(const api::KeyCommand& command) {
   return std::get_if<api::Get>(std::get_if<api::ReadCommand>(&command)) != nullptr;
@@ -141,7 +144,58 @@ void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Inc
                Refused(api::Status::kBadRequest,
                        "the generation of this id is in the future; it is the seconds since 1970"));
   }
+  if (!request.is_whole || (request.kind != api::Kind::kCounter && !crdt::HasValues(request.kind)))
+    return WriteIncrement(now, at);
+
+  // An increment must end with the value that it is added to, which this node's copy may lack.
+  local::GetOrder look{
+      {tickets_.Next()},
+      request.what.row.With(Bytes(ValueElementOf(request))),
+      std::min<std::size_t>(request.replicas, request.what.list->primaries / 2 + 1),
+      (request.deadline - now.monotonic) / kPartOfTimeForTheValue};
+  look.sloppy = false;
+  request.prelude = Prelude::kValue;
+  steps_.emplace(look.ticket.value, at->first);
+  coordinator_.Get(now, std::move(look));
+}
+
+// A sloppy increment does not fail for want of replicas to ask.
+void PagedRequests::OnPrelude(Moment now, RequestMap::iterator at, const local::Outcome& outcome) {
+  const Prelude prelude = std::exchange(at->second.prelude, Prelude::kNone);
+  if (prelude == Prelude::kTimer && outcome.status != local::OutcomeStatus::kDone)
+    return End(at, AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
+  if (now.monotonic >= at->second.deadline) {
+    return End(at, Refused(api::Status::kTimeout,
+                           "the key could not be read in time; nothing was written: try again"));
+  }
+  if (!MayWrite(at)) return;
+  prelude == Prelude::kValue ? OnValueBeside(now, at, outcome.row) : WriteIncrement(now, at);
+}
+
+// Cells know nothing of the TTL that a field's value carries, so that becomes a timer first.
+void PagedRequests::OnValueBeside(Moment now, RequestMap::iterator at, const crdt::Row& row) {
+  Request& request = at->second;
+  if (!ShowsNumber(row, EpochMilliseconds(now.wall))) return WriteIncrement(now, at);
+  const crdt::Version& value = *crdt::LwwRegister::WinnerOf(row);
+  if (request.kind == api::Kind::kCounter)
+    return WriteIncrement(now, at, {value.stamp, crdt::ExpiryOf(row, value)});
+  if (value.expires_ms == 0 || !types::FieldTimers(row).empty()) return WriteIncrement(now, at);
+
   local::PutOrder order = WriteOf(now, request, request.what.row.element);
+  order.edit = crdt::NewEnd{value.expires_ms};
+  order.lineage = value.lineage;
+  order.observed.emplace(row);
+  order.yields = true;
+  request.prelude = Prelude::kTimer;
+  steps_.emplace(order.ticket.value, at->first);
+  coordinator_.Put(now, std::move(order));
+}
+
+void PagedRequests::WriteIncrement(Moment now, RequestMap::iterator at, crdt::Lineage number) {
+  Request& request = at->second;
+  const api::Increment& increment = *api::WriteIn<api::Increment>(request.what.command);
+  local::PutOrder order = WriteOf(now, request, request.what.row.element);
+  order.lineage = number;
   if (increment.contributor.empty()) {
     order.edit = local::CellEdit{{increment.by, {}, false}, local::CellEdit::Target::kOwn};
   } else {
@@ -455,6 +509,10 @@ bool PagedRequests::OnWritten(Moment now, const local::Outcome& outcome) {
   if (at == requests_.end()) return true;
   Request& request = at->second;
   const bool done = outcome.status == local::OutcomeStatus::kDone;
+  if (request.prelude != Prelude::kNone) {
+    OnPrelude(now, at, outcome);
+    return true;
+  }
   request.dot = outcome.dot;
   if (request.answer) {
     End(at, done ? *request.answer

@@ -4,7 +4,7 @@
 //     List        ──> pages ──> an ElementPage, when it is full or there is no more
 //     GetCounter  ──> pages of cells ──> their sum
 //     Get         ──> the same, for a value that has increments beside it
-//     Increment   ──> a write of one cell ──> as GetCounter
+//     Increment   ──> a look at the value beside it ──> a write of one cell ──> as GetCounter
 //     Clear       ──> a page ──> a write for each row that had something then ──> Cleared
 //     Expire      ──> pages, until they end or the replicas have summaries ──> a header's write
 //
@@ -58,13 +58,16 @@ class PagedRequests {
   // Begins the reads of the counters whose sums were asked for since the last call.
   void ReadSums(Moment now);
   void OnRange(Moment now, local::RangeOutcome outcome);
-  // False when the write was none of these requests'.
+  // Takes the outcome of a write, or of a look. Returns false if it was none of these requests'.
   bool OnWritten(Moment now, const local::Outcome& outcome);
 
   std::vector<EndedRequest> TakeEnded() { return std::exchange(ended_, {}); }
 
  private:
   static constexpr std::uint32_t kRowsAtOnce = 1000;  // read at once, at most
+
+  // What an increment waits for before its cell is written.
+  enum class Prelude : std::uint8_t { kNone, kValue, kTimer };
 
   struct Request {
     KeyRequest what;
@@ -109,6 +112,7 @@ class PagedRequests {
     std::optional<Bytes> last_cleared;  // its name: a field may be many rows
     std::size_t writing = 0;
     std::optional<api::ClientAnswer> refusal;
+    Prelude prelude = Prelude::kNone;
   };
   using RequestMap = std::map<std::uint64_t, Request>;
 
@@ -124,6 +128,10 @@ class PagedRequests {
   static bool ShowsNumber(const crdt::Row& value, std::uint64_t now_ms);
   api::ClientAnswer AnswerToSum(const Request& request, std::optional<crdt::Amount> sum) const;
   void Increase(Moment now, RequestMap::iterator at, const api::Increment& increment);
+  void OnPrelude(Moment now, RequestMap::iterator at, const local::Outcome& outcome);
+  void OnValueBeside(Moment now, RequestMap::iterator at, const crdt::Row& row);
+  // `number` has the era and the deadline of the key's value, if that is known to be a number.
+  void WriteIncrement(Moment now, RequestMap::iterator at, crdt::Lineage number = {});
   void ReadOn(Moment now, std::uint64_t id, Request& request);
   void OnIncreased(Moment now, RequestMap::iterator at, const local::Outcome& outcome);
   // Lets the page's sum stand for the rest of its cells. Returns false if it cannot.
