@@ -9,11 +9,30 @@
 #include "redis/home_program.h"
 #include "redis/keyspace_events.h"
 #include "redis/subscriptions.h"
+#include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSpaceBytesMax = 256;
+
+void DeleteSliceOfKey(Words words, Slot& slot, Reply& reply) {
+  const std::int64_t rows = std::clamp<std::int64_t>(IntegerIn(words[4]).value_or(1), 1, INT32_MAX);
+  reply.Text(slot.Open(words[1]).EraseSlice(words[2], words[3], static_cast<std::size_t>(rows)));
+}
+
+const RedisCommand* FindCommandOfStep(ByteView name) {
+  static constexpr RedisCommand kSlice{kDeleteSlice,
+                                       5,
+                                       Use::kWrites,
+                                       1,
+                                       1,
+                                       1,
+                                       DeleteSliceOfKey,
+                                       "generic",
+                                       "Deletes a part of a key."};
+  return name == kDeleteSlice ? &kSlice : FindCommand(name);
+}
 
 // Redis would have done it, so the program does not expect to be left half done: all is given up.
 void RefuseAll(ProgramRun& run, const std::string& why, Reply& reply) {
@@ -55,7 +74,7 @@ ProgramResult RunUnit(const Unit& unit, bool is_resp3, std::uint64_t room, Progr
   std::size_t replied = 0;
   for (const std::vector<Bytes>& given : unit.commands) {
     const Words words = given.empty() ? Words(&no_name, 1) : Words(given);
-    const RedisCommand* const command = FindCommand(words[0]);
+    const RedisCommand* const command = FindCommandOfStep(words[0]);
     if (!HasFirstReads(slot, command, words)) continue;
     result.replies.push_back(RunInside(run, command, words, resp));
     replied += result.replies.back().size();
@@ -167,7 +186,7 @@ api::Transact TransactOf(const std::string& space, std::shared_ptr<const Program
   std::ranges::for_each(unit.watched, add);
   bool writes = false;
   for (const std::vector<Bytes>& words : unit.commands) {
-    const RedisCommand& command = *FindCommand(words[0]);
+    const RedisCommand& command = *FindCommandOfStep(words[0]);
     ForEachKey(command, words, add);
     writes |= command.use == Use::kWrites;
   }

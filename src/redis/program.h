@@ -19,6 +19,10 @@ using api::Unit;
 
 struct RedisCommand;
 
+// Only nodes send this command, with a key and the arguments of OpenKey::EraseSlice. It is not in
+// the command table, so no client or script can name it.
+inline constexpr ByteView kDeleteSlice = "meridian.delslice";
+
 // What the commands of one run of a program share.
 struct ProgramRun {
   types::OrderedSlot& slot;

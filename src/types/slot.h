@@ -100,6 +100,10 @@ class OpenKey {
   // Returns null outside a home.
   virtual HomeKey* home() { return nullptr; }
 
+  // Deletes about `rows` rows from the element `from` on, and before `to`. Returns the element at
+  // which that goes on, or an empty one. Only the keys of a sequencer's copy have rows to delete.
+  virtual Bytes EraseSlice(ByteView /*from*/, ByteView /*to*/, std::size_t /*rows*/) { return {}; }
+
  protected:
   ~OpenKey() = default;
 };

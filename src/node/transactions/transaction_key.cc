@@ -228,6 +228,11 @@ void TransactionKey::Replace(ByteView value, std::uint64_t ttl_ms) {
   Put(Kind::kRegister, {}, value, ttl_ms);
 }
 
+Bytes TransactionKey::EraseSlice(ByteView from, ByteView to, std::size_t rows) {
+  if (!run_.Allows(api::Clear{OnElement(), Kind::kCounter})) return {};
+  return writes_.DeleteSlice({Bytes(from), Bytes(std::min(to, crdt::kEndOfElements))}, rows);
+}
+
 void TransactionKey::Erase() {
   ClearHeld();
   if (writes_.Holds(Kind::kRegister) && run_.Allows(api::Delete{OnElement(), {}}))

@@ -35,6 +35,7 @@ class TransactionKey final : public types::OpenKey {
   bool Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) override;
   void Replace(ByteView value, std::uint64_t ttl_ms) override;
   void Erase() override;
+  Bytes EraseSlice(ByteView from, ByteView to, std::size_t rows) override;
 
   // These are in transaction_key_updates.cc.
   void AddUpTo(Kind kind, ByteView name, ByteView sum) override;

@@ -1,6 +1,7 @@
 #include "node/transactions/transaction_writes.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "crdt/types/counter.h"
@@ -130,6 +131,28 @@ bool TransactionWrites::DeleteRows(Kind kind, const types::ElementRange& range) 
     return true;
   });
   return was_visible;
+}
+
+Bytes TransactionWrites::DeleteSlice(const types::ElementRange& range, std::size_t rows_max) {
+  std::map<Kind, types::KeyView> views;
+  std::size_t rows = 0;
+  ByteView entry;
+  Bytes rest;
+  rows_.Scan(range.from, range.to, [&](ByteView element, const crdt::Row& row) {
+    const bool is_new_entry =
+        std::exchange(entry, types::EntryOf(element)) != types::EntryOf(element);
+    if (rows++ >= (is_new_entry ? rows_max : 2 * rows_max)) {
+      rest = element;
+      return false;
+    }
+    const Kind kind = crdt::KindOf(element);
+    if (kind == Kind::kRegister) return true;
+    types::KeyView& view = views.try_emplace(kind, rows_.ViewOf(kind)).first->second;
+    view.Add(element, row);
+    if (!view.contents().empty() || crdt::HasTimers(row)) DeleteRow(element, view);
+    return true;
+  });
+  return rest;
 }
 
 bool TransactionWrites::Holds(Kind kind) {

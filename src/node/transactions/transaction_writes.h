@@ -36,6 +36,9 @@ class TransactionWrites {
   types::FieldTimers TimersOfField(ByteView field);
   // Deletes a member or field, and returns whether it was visible.
   bool Remove(Kind kind, ByteView element);
+  // Deletes the first rows of the range, and returns where its rest begins if there is any. It
+  // divides an entry only if that has very many cells.
+  Bytes DeleteSlice(const types::ElementRange& range, std::size_t rows_max);
   // Deletes the counter or a whole collection.
   void Clear(Kind kind);
   // Whether a delete of the whole kind would write anything.

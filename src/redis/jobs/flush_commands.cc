@@ -49,7 +49,7 @@ void GoOnFlushing(Call& call, FlushPlace place) {
   call.Ask(std::move(waits), [place](Call& held) { FlushOn(held, place); });
 }
 
-// Such a key has a counter or a field with very many ids.
+// Such a key has more increments than one step can delete.
 void DeleteInParts(Call& call, const FlushPlace& place, const std::vector<Bytes>& words) {
   if (call.around->on_fallback) call.around->on_fallback(Fallback::kTooLarge);
   const auto delete_rest = [place, words](Call& cleared) {

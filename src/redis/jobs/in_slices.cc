@@ -4,13 +4,13 @@
 #include <memory>
 #include <utility>
 
-#include "api/pages.h"
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "base/double_text.h"
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
 #include "redis/text.h"
+#include "types/counter.h"
 
 namespace meridian::redis {
 namespace {
@@ -55,22 +55,22 @@ std::int64_t NumberInFirstLine(const Bytes& reply) {
   return IntegerIn(reply.substr(1, reply.find('\r') - 1)).value_or(0);
 }
 
-api::Clear ClearOf(const Database& database, const Bytes& key, api::Kind kind, Bytes element) {
-  return {{database.space, key, {.keeps_halves_apart = true}, std::move(element)},
-          kind,
-          {},
-          api::kPageMax};
-}
-
-// Deletes page by page, and then goes on. A request that fails ends the call.
-void DeleteIncrements(Call& call, api::Clear first_page, Call::Then then) {
-  call.takes_failures = false;
-  call.Ask({first_page}, [next = first_page, then = std::move(then)](Call& asked) mutable {
-    const std::vector<Bytes>& values = asked.answers[0].values;
-    auto cleared = Decode<api::Cleared>(values.empty() ? ByteView() : values[0]);
-    if (!cleared || cleared->next.empty()) return then(asked);
-    next.after = std::move(cleared->next);
-    DeleteIncrements(asked, std::move(next), std::move(then));
+// Deletes the rows slice by slice, and then goes on. A slice that fails ends the call.
+void DeleteRowsInSlices(Call& call, const std::string& space, const Bytes& key,
+                        types::ElementRange rows, std::size_t most, Call::Then then) {
+  const api::Transact step = TransactOf(
+      space, {.commands = {{Bytes(kDeleteSlice), key, rows.from, rows.to, std::to_string(most)}}});
+  call.takes_failures = true;
+  call.Ask({step}, [space, key, rows = std::move(rows), most, then = std::move(then)](Call& asked) {
+    if (IsTooLarge(asked.answers[0]) && most > 1)
+      return DeleteRowsInSlices(asked, space, key, rows, most / 2, then);
+    const std::optional<Bytes> reply = ReplyOfSlice(asked, false);
+    if (!reply) return;
+    Bytes rest =
+        reply->substr(reply->find('\n') + 1, static_cast<std::size_t>(NumberInFirstLine(*reply)));
+    asked.takes_failures = false;
+    if (rest.empty()) return then(asked);
+    DeleteRowsInSlices(asked, space, key, {std::move(rest), rows.to}, most, then);
   });
 }
 
@@ -124,9 +124,9 @@ class SlicedCommand : public std::enable_shared_from_this<SlicedCommand> {
     const auto go_on = [self = shared_from_this()](Call& cleared) { self->Send(cleared); };
     has_deleted_increments_ = true;
     if (first_ == 1) return DeleteIncrementsOfKey(call, call.database, item, go_on);
-    const api::Kind hash = types::KindOf(Shape::kHash);
-    DeleteIncrements(
-        call, ClearOf(call.database, call.words[1], hash, api::ElementOfName(hash, item)), go_on);
+    const Bytes field = api::ElementOfName(types::KindOf(Shape::kHash), item);
+    DeleteRowsInSlices(call, call.database.space, call.words[1], types::CellsOf(field),
+                       kItemsOfASlice, go_on);
   }
 
   const std::size_t first_;  // Each slice repeats the words before this one.
@@ -178,9 +178,9 @@ bool RunInSlices(Call& call, std::int64_t count) {
 
 void DeleteIncrementsOfKey(Call& call, const Database& database, const Bytes& key,
                            Call::Then then) {
-  DeleteIncrements(call, ClearOf(database, key, api::Kind::kCounter, api::CounterElement()),
-                   [hash = ClearOf(database, key, types::KindOf(Shape::kHash), {}),
-                    then = std::move(then)](Call& next) { DeleteIncrements(next, hash, then); });
+  DeleteRowsInSlices(call, database.space, key,
+                     {api::CounterElement(), Bytes(crdt::kEndOfElements)}, kItemsOfASlice,
+                     std::move(then));
 }
 
 }  // namespace meridian::redis

@@ -18,8 +18,8 @@ namespace meridian::redis {
 // by itself. Keys of one slot must be neighbours. `count` is added to a reply that is a number.
 bool RunInSlices(Call& call, std::int64_t count = 0);
 
-// Deletes the counter of a string and all fields of a hash page by page, and then goes on. A step
-// cannot do that if very many increments have ids. A request that fails ends the call.
+// Deletes the key's increments, and its fields and members with them, in slices, and then goes on.
+// One step cannot do that if there are very many. A slice that fails ends the call.
 void DeleteIncrementsOfKey(Call& call, const Database& database, const Bytes& key, Call::Then then);
 
 }  // namespace meridian::redis

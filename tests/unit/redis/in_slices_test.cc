@@ -95,6 +95,22 @@ TEST_F(LargeWritesTest, AHashWithVeryManyIdsInAFieldIsDeleted) {
   EXPECT_EQ(Say("EXISTS h"), Number(0));
 }
 
+TEST_F(LargeWritesTest, IncrementsAreDeletedOnlyByOrderedSteps) {
+  Say("HSET h a 1 f 5");
+  AddVeryManyIds(node, "h", api::ElementOfName(types::KindOf(Shape::kHash), "f"));
+  conversation->Receive(node.now(), "HDEL h f none\r\n");
+  for (auto requests = conversation->TakeRequests(); !requests.empty();
+       requests = conversation->TakeRequests()) {
+    for (const Conversation::Request& one : requests)
+      EXPECT_NE(api::WriteIn<api::Transact>(std::get<api::KeyCommand>(one.exchange->command)),
+                nullptr);
+    Answer(requests);
+  }
+  EXPECT_EQ(conversation->TakeReplies(), Number(1));
+  EXPECT_EQ(Say("HGETALL h"), Texts({"a", "1"}));
+  EXPECT_THAT(Say(Bytes(kDeleteSlice) + " h a z 9"), testing::StartsWith("-ERR unknown command"));
+}
+
 TEST_F(LargeWritesTest, ACounterWithVeryManyIdsIsDeletedButNotOverwritten) {
   AddVeryManyIds(node, "n", api::CounterElement());
   Say("SET other 1");
