@@ -10,6 +10,8 @@ constexpr unsigned kDoublingsMax = 5;
 constexpr std::size_t kAssumedRowBytes = 200;  // before any was seen
 // A link with little room gets at least this much at a time: smaller ones compress badly.
 constexpr std::size_t kParcelBytesMin = 16 * 1024;
+// A batch exceeds its limit by up to this much, to keep the rows of one key together.
+constexpr std::size_t kRestOfKeyBytesMax = 4096;
 // A gateway that is late by less than this loses nothing of the rate for pages.
 constexpr Duration kPageBurst = std::chrono::milliseconds(20);
 
@@ -245,6 +247,12 @@ std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) 
   Line& line = lines_[of];
   const std::size_t limit = std::min(options_.batch_bytes, std::max(room, kParcelBytesMin));
   InFlight flight{of, {}};
+  // A number that was set must not show there with the increments that it has replaced.
+  const auto ends_key = [&](const crdt::RowUpdate& next) {
+    const crdt::RowKey& last = flight.rows.back().update.key;
+    return next.key.space == last.space && next.key.key == last.key &&
+           flight.bytes + next.ApproximateBytes() <= limit + kRestOfKeyBytesMax;
+  };
   do {
     const std::size_t bytes = line.pending.front().row.update.ApproximateBytes();
     const bool is_large = bytes > options_.piece_bytes;
@@ -255,7 +263,8 @@ std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) 
     if (!is_large) continue;
     flight.packed = Pack(MakeBatch(last_number_ + 1, flight));
     break;
-  } while (!line.pending.empty() && flight.bytes < limit);
+  } while (!line.pending.empty() &&
+           (flight.bytes < limit || ends_key(line.pending.front().row.update)));
   line.pending_bytes -= flight.bytes;
   line.in_flight_bytes += flight.bytes;
   line.last_batch = now;

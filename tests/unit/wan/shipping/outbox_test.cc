@@ -45,6 +45,14 @@ class OutboxTest : public ::testing::Test {
   }
 };
 
+TEST_F(OutboxTest, AFullBatchTakesTheRestOfItsLastKeyAlong) {
+  Offer(1, 2000);
+  const crdt::RowKey cell = Key("key1").With("c");
+  outbox.Offer({kPartition, Written(cell, {kA, 2}, "covered", 2s)});
+  Offer(3);
+  EXPECT_EQ(Next(0ms).value().rows.size(), 2U);
+}
+
 TEST_F(OutboxTest, SendsAtOnceWhenIdleButGathersBetweenSmallBatches) {
   Offer(1);
   const auto first = Next(0ms);
