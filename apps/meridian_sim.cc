@@ -23,6 +23,7 @@ struct Arguments {
   bool trace = false;
   bool ordered = false;
   bool redis = false;
+  bool strict = false;
   bool cold = false;
   std::optional<bool> homes;
   bool failovers = false;
@@ -140,6 +141,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   if (!arguments.plant.empty()) options.plant = kPlants.at(arguments.plant);
   if (arguments.ordered) options.ordered = true;
   if (arguments.redis) options.redis = true;
+  if (arguments.strict) options.redis = options.strict = true;
   if (arguments.cold) options.cold = true;
   options.homes = arguments.homes;
   options.wide = arguments.wide;
@@ -163,6 +165,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (!arguments.plant.empty()) command += " --plant " + arguments.plant;
   if (arguments.ordered) command += " --ordered";
   if (arguments.redis) command += " --redis";
+  if (arguments.strict) command += " --strict";
   if (arguments.cold) command += " --cold";
   if (arguments.homes) command += *arguments.homes ? " --homes" : " --no-homes";
   if (arguments.wide) command += " --wide";
@@ -307,6 +310,8 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
                "clients also issue conditional writes in every run (default: in one of three)");
   app.add_flag("--redis", arguments.redis,
                "Redis clients take part in every run (default: in one of three)");
+  app.add_flag("--strict", arguments.strict,
+               "The same under `merge: strict`, in every run that can have it");
   app.add_flag("--cold", arguments.cold,
                "caches are small and disks stall in every run (default: in one of three)");
   CLI::Option* const homes = app.add_flag_callback(

@@ -96,6 +96,13 @@ bool HasRedisClients(std::uint64_t seed, Plant plant) {
          plant == Plant::kDenyVotes;
 }
 
+// Only a system that has its newest format can be told how keys merge.
+bool MergesStrictly(std::uint64_t seed, const RunOptions& run, const ClusterOptions& options) {
+  const bool is_drawn = run.plant == Plant::kNothing && HashOf("strict", seed) % 3 == 0;
+  return run.redis.value_or(HasRedisClients(seed, run.plant)) && run.strict.value_or(is_drawn) &&
+         options.origin == Origin::kFinalized && options.topology.regions.size() > 1;
+}
+
 bool HasSketches(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing ? HashOf("sketches", seed) % 4 == 0 : plant == Plant::kMergeHalf;
 }
@@ -157,6 +164,8 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   options.topology = MakeTopology(shape);
   if (HasFeed(seed, plant)) options.topology.namespaces[1].changes_s = 3600;
   if (run.homes.value_or(HasHome(seed, plant))) DrawHome(Random(HashOf("home", seed)), options);
+  if (MergesStrictly(seed, run, options))
+    options.topology.namespaces[1].merge = topology::Merge::kStrict;
   options.checkpoint_interval = seconds(random.Between(1, 10));
   options.beats_per_held_dots = random.Between(2, 6);
   options.siblings_max = random.OneIn(4) ? 8 : 100;
@@ -341,6 +350,10 @@ class Run {
   }
 
  private:
+  bool IsStrict() const {
+    return cluster_options_.topology.namespaces[1].merge == topology::Merge::kStrict;
+  }
+
   bool ClocksAgree() const {
     return fault_options_.clock_steps.every == Duration{} && !absence_.is_on();
   }
@@ -445,6 +458,7 @@ class Run {
     if (has_redis_) redis_workload_.ReadOwnKeys();
     CheckOrder();
     if (has_redis_) CheckRedisRepliesAgree(cluster_, redis_workload_.Keys(), violations_);
+    strict_refusals_ = CheckStrictRefusals(redis_workload_.history(), IsStrict(), violations_);
     home_.Judge(violations_);
     // A lost disk may take an acknowledged write of a race along.
     if (cluster_.disks_lost().empty()) pairs_judged_ = pairs_.Check(violations_);
@@ -489,6 +503,7 @@ class Run {
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";
     if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
+    if (IsStrict()) report.drawn += ", merge: strict";
     report.drawn += home_.ToString();
     if (has_sketches_) report.drawn += "; HyperLogLogs";
     if (revocations_.acknowledged() != 0) report.drawn += "; revoked tokens";
@@ -512,6 +527,7 @@ class Run {
     report.figures.trimmed = watchers_.collection().trimmed();
     report.figures.safe_verdicts = verdicts_.safe_verdicts();
     report.figures.redis = redis_checker_.Coverage();
+    report.figures.redis.strict_refusals = strict_refusals_;
     report.figures.home = home_.coverage();
     report.figures.quiet_after = quiet_after_;
     report.figures.virtual_time = virtual_time;
@@ -544,6 +560,7 @@ class Run {
   RedisWorkload redis_workload_;
   const bool has_redis_;
   RedisChecker redis_checker_;
+  std::size_t strict_refusals_ = 0;
   SketchWorkload sketches_;
   const bool has_sketches_;
   PairWorkload pairs_;

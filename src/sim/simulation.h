@@ -24,6 +24,9 @@ struct RunOptions {
   std::optional<bool> ordered = std::nullopt;
   // Whether Redis clients run. By default they do in one run of three, unless a bug is planted.
   std::optional<bool> redis = std::nullopt;
+  // Whether those clients find `merge: strict`, in a run with several regions that begins in the
+  // newest format. By default one such run of three has it, unless a bug is planted.
+  std::optional<bool> strict = std::nullopt;
   // Whether caches keep little and disks stall. The default is as for `redis`.
   std::optional<bool> cold = std::nullopt;
   // Whether there is a home, with clients in all regions. By default one run of eight has one,

@@ -61,7 +61,59 @@ std::optional<RedisState> StateAfter(const TagEvent& event, RedisState state) {
   return state;
 }
 
+// This is the manual's list, for the commands that RedisMix draws.
+bool PromisesOneWinner(const RedisWords& words) {
+  const Bytes& name = words[0];
+  if (name == "SET") return words.back() == "NX" || words.back() == "XX" || words.back() == "GET";
+  return name == "APPEND" || name == "GETDEL" || name == "SETBIT" || name == "ZPOPMIN" ||
+         name == "EVAL";
+}
+
+// The script returns before its first write if its key has another type.
+bool HasRunAsWinner(const RedisOp& op) {
+  for (std::size_t i = 0; i < std::min(op.commands.size(), op.replies.size()); ++i) {
+    const bool has_only_read =
+        op.commands[i][0] == "EVAL" && op.replies[i].starts_with("-WRONGTYPE");
+    if (PromisesOneWinner(op.commands[i]) && !has_only_read) return true;
+  }
+  return false;
+}
+
+// No two commands have the same text, which is an r and a number.
+void CheckTextsAreUnread(const RedisOp& refused, const RedisHistory& history,
+                         Violations& violations) {
+  for (const RedisWords& words : refused.commands) {
+    for (const Bytes& word : words) {
+      if (!word.starts_with('r')) continue;
+      const auto shows = [text = word + "\r\n"](const Bytes& reply) {
+        return reply.find(text) != Bytes::npos;
+      };
+      for (const RedisOp& op : history.ops) {
+        if (std::ranges::none_of(op.replies, shows)) continue;
+        return violations.Add("refused and done: " + ToString(op) + " shows " + ToString(refused));
+      }
+    }
+  }
+}
+
 }  // namespace
+
+std::size_t CheckStrictRefusals(const RedisHistory& history, bool is_strict,
+                                Violations& violations) {
+  std::size_t refusals = 0;
+  for (const RedisOp& op : history.ops) {
+    if (!is_strict || std::ranges::none_of(op.commands, PromisesOneWinner)) {
+      if (op.error.find("merge: strict") != Bytes::npos)
+        violations.Add("refused without cause: " + ToString(op));
+    } else if (HasRunAsWinner(op)) {
+      violations.Add("a winner in each region: `merge: strict` has run " + ToString(op));
+    } else if (op.outcome == RedisOutcome::kRefused) {
+      ++refusals;
+      CheckTextsAreUnread(op, history, violations);
+    }
+  }
+  return refusals;
+}
 
 void RedisChecker::Check(RegionId region, Violations& violations) {
   for (const auto& [name, tag] : history_.tags) {

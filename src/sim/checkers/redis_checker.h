@@ -27,6 +27,7 @@ struct RedisCoverage {
   std::size_t expiries = 0;   // Short TTLs whose end was among them.
   std::size_t histories = 0;  // Tags that were searched.
   std::size_t undecided = 0;  // Those for which the search gave up.
+  std::size_t strict_refusals = 0;
 };
 
 class RedisChecker {
@@ -45,5 +46,11 @@ class RedisChecker {
   const RedisHistory& history_;
   RedisCoverage coverage_;
 };
+
+// Checks the refusals of `merge: strict` in all regions. If `is_strict`, no command that promises
+// one winner has run, and nothing that such a command would have written was ever read. No other
+// command is refused for that reason. Returns how many operations were.
+std::size_t CheckStrictRefusals(const RedisHistory& history, bool is_strict,
+                                Violations& violations);
 
 }  // namespace meridian::sim

@@ -39,7 +39,8 @@ std::optional<topology::Topology> WithChoiceOfMerge(SimCluster& cluster, topolog
     return std::nullopt;
   }
   for (topology::Namespace& space : next.namespaces) {
-    if (topology::IsMergedDatabase(next, space)) space.merge = topology::Merge::kLoose;
+    if (topology::IsMergedDatabase(next, space) && space.merge != topology::Merge::kStrict)
+      space.merge = topology::Merge::kLoose;
   }
   return next;
 }
