@@ -42,7 +42,8 @@ void SetTimers(crdt::Header& header, const Extent& extent, const crdt::Timer& wa
 void DropIdleTimers(crdt::Header& header, const Extent& extent, crdt::Stamp written,
                     std::uint64_t now_ms) {
   const auto is_idle = [&](const crdt::Timer& timer) {
-    return timer.stamp != written && !ReachesVisible(timer.ReachOf(), extent);
+    return timer.stamp != written && timer.deadline_ms != crdt::kLongAgo &&
+           !ReachesVisible(timer.ReachOf(), extent);
   };
   auto idle = static_cast<std::size_t>(std::ranges::count_if(header.timers, is_idle));
   std::vector<crdt::Timer> kept;

@@ -4,7 +4,9 @@
 #include <set>
 
 #include "redis/command_table.h"
+#include "sim/checkers/redis_checker.h"
 #include "sim/checkers/redis_rest_checker.h"
+#include "sim/redis_workload.h"
 #include "support/redis_regions.h"
 
 namespace meridian::sim {
@@ -65,9 +67,15 @@ const std::vector<StrictRace> kStrictRaces = {
     {"SET @ 1", "EVAL \"return redis.call(unpack(ARGV))\" 1 @ GETDEL @"}};
 // clang-format on
 
+ClusterOptions TwoRegionsWith(topology::Merge merge) {
+  ClusterOptions options = RedisRegions::OptionsOf(2, 1);
+  options.topology.namespaces[1].merge = merge;
+  return options;
+}
+
 class StrictRegions {
  public:
-  explicit StrictRegions(topology::Merge merge) : regions_(OptionsWith(merge)) {}
+  explicit StrictRegions(topology::Merge merge) : regions_(TwoRegionsWith(merge)) {}
 
   // Returns the races whose outcome no order of their two commands explains.
   std::vector<std::string> Unexplained() {
@@ -101,12 +109,6 @@ class StrictRegions {
   }
 
  private:
-  static ClusterOptions OptionsWith(topology::Merge merge) {
-    ClusterOptions options = RedisRegions::OptionsOf(2, 1);
-    options.topology.namespaces[1].merge = merge;
-    return options;
-  }
-
   std::string Run(std::uint16_t region, const std::string& pattern, int number, const char* key,
                   std::size_t race) {
     if (pattern.empty()) return {};
@@ -147,6 +149,102 @@ TEST(StrictMergeTest, TwoWinnersAndLostEditsAreFound) {
   const std::vector<std::string> found = StrictRegions(topology::Merge::kLoose).Unexplained();
   for (const char* const command : {"SET @ v# NX", "ZPOPMIN", "APPEND", "SUNIONSTORE", "EVAL"})
     EXPECT_THAT(found, testing::Contains(testing::StartsWith(command)));
+}
+
+TEST(StrictMergeTest, TheCheckerOfTheSwarmFindsWinnersAndNeedlessRefusals) {
+  for (const bool is_strict : {false, true}) {
+    RedisRegions regions(
+        TwoRegionsWith(is_strict ? topology::Merge::kStrict : topology::Merge::kLoose));
+    RedisWorkload clients(regions.s.cluster(), Random(1));
+    clients.Start();
+    regions.s.RunFor(std::chrono::seconds(10));
+    clients.Stop();
+    Violations as_it_is;
+    Violations as_the_other;
+    EXPECT_EQ(CheckStrictRefusals(clients.history(), is_strict, as_it_is) != 0, is_strict);
+    CheckStrictRefusals(clients.history(), !is_strict, as_the_other);
+    EXPECT_THAT(as_it_is.list(), testing::IsEmpty());
+    EXPECT_THAT(as_the_other.list(),
+                testing::Contains(testing::StartsWith(is_strict ? "refused without" : "a winner")));
+  }
+}
+
+TEST(StrictMergeTest, AnIncrementThatCannotAddUpIsRefused) {
+  RedisRegions regions(TwoRegionsWith(topology::Merge::kStrict));
+  regions.Say(1, "SET {k}a 5, SET {k}b 007, HSET k n 5, SET {k}c -9000000000000000000");
+  EXPECT_EQ(regions.Say(1, "INCRBY {k}c 9000000000000000000"), "0");
+  for (const char* const command : {"INCRBYFLOAT {k}a 1e20", "INCRBYFLOAT {k}b 1",
+                                    "HINCRBYFLOAT k n -1e20", "INCRBY {k}c 9000000000000000000"}) {
+    EXPECT_THAT(regions.Say(1, command), testing::HasSubstr("merge: strict")) << command;
+  }
+  EXPECT_EQ(regions.Say(1, "MGET {k}a {k}b {k}c, HGET k n"), "5 007 0 5");
+}
+
+// The deleting region's answer to the increment never arrives.
+TEST(StrictMergeTest, TheDeleteOfALargeKeyCoversItsCountsAtOnce) {
+  struct Counted {
+    const char* fill;
+    const char* add;
+    const char* read;
+  };
+  for (const auto [fill, add, read] : {Counted{"HSET k", "HINCRBY k 7 7", "HGET k 7"},
+                                       Counted{"ZADD k", "ZINCRBY k 7 7", "ZSCORE k 7"}}) {
+    RedisRegions regions(TwoRegionsWith(topology::Merge::kStrict));
+    std::string all = fill;
+    for (int i = 0; i < 600; ++i) all += ' ' + std::to_string(i / 2);
+    regions.Say(1, all + ", " + add + ", " + add);
+    regions.Sync();
+    regions.s.Hold(Scenario::Gateway(1), Scenario::Gateway(2));
+    EXPECT_EQ(regions.Say(1, add), "28");
+    EXPECT_EQ(regions.Say(2, "DEL k"), "1");
+    regions.s.RunFor(std::chrono::seconds(1));
+    EXPECT_EQ(regions.Say(1, read), "7");
+  }
+}
+
+TEST(StrictMergeTest, AHashWithTooManyCountsForOneStepIsDeletedInSlices) {
+  RedisRegions regions(TwoRegionsWith(topology::Merge::kStrict));
+  for (int first = 0; first < 21'000; first += 7000) {
+    std::string fill = "HSET k";
+    for (int i = first; i < first + 7000; ++i) fill += " f" + std::to_string(i) + " v";
+    regions.Say(1, fill);
+  }
+  regions.Say(1, "HINCRBY k n 12");
+  regions.Sync();
+  regions.s.Hold(Scenario::Gateway(1), Scenario::Gateway(2));
+  EXPECT_EQ(regions.Say(1, "HINCRBY k n 1"), "13");
+  EXPECT_THAT(regions.Say(2, "DEL k, DEL k"), testing::HasSubstr("nothing was written"));
+  RedisConnectionOptions may_slice;
+  Bytes reply;
+  std::make_shared<RedisConnection>(regions.s.cluster(), RedisRegions::NodeOf(2), may_slice)
+      ->Send({{"DEL", "k"}}, [&](std::size_t, const Bytes& bytes) { reply = bytes; });
+  regions.s.RunFor(std::chrono::seconds(3));
+  EXPECT_EQ(reply, ":1\r\n");
+  EXPECT_EQ(regions.Say(2, "EXISTS k"), "0");
+  EXPECT_EQ(regions.Say(1, "HGETALL k"), "n 1");
+}
+
+TEST(StrictMergeTest, ADeletedHyperLogLogKeepsNoOldElements) {
+  for (const std::size_t small_rows : {32U, 0U}) {
+    ClusterOptions options = TwoRegionsWith(topology::Merge::kStrict);
+    options.summaries.small_rows = small_rows;
+    RedisRegions regions(options);
+    std::string fill = "PFADD k";
+    for (int i = 0; i < 300; ++i) fill += ' ' + std::to_string(i);
+    regions.Say(1, fill + ", EXPIRE k 9000");
+    regions.Sync();
+    regions.Isolate();
+    EXPECT_EQ(regions.Say(1, "DEL k"), "1");
+    for (int i = 0; i < 8; ++i) regions.Say(1, "PFADD k x, EXPIRE k 5, DEL k");
+    EXPECT_EQ(regions.Say(1, "PFADD k new"), "1");
+    regions.s.RunFor(std::chrono::seconds(1));
+    EXPECT_EQ(regions.Say(2, "PFADD k late, EXPIRE k 9999"), "1 1");
+    regions.Sync();
+    EXPECT_EQ(regions.Say(2, "PFCOUNT k, TTL k, PFADD k late"), "1 -1 1");
+    regions.s.RunFor(std::chrono::seconds(100));
+    EXPECT_EQ(regions.Say(1, "PFCOUNT k, DEL k"), "2 1");
+    EXPECT_EQ(regions.AwaitNoRows(), "");
+  }
 }
 
 // Returns what the nodes of two regions know of a database whose file has no `merge`, before and

@@ -30,7 +30,9 @@ Header UnitedHeaders(const Row& row, std::vector<Life> lives) {
 
 }  // namespace
 
+// A timer whose deadline is kLongAgo closes its era: it also reaches whatever is written later.
 TimerReach Timer::ReachOf() const {
+  if (deadline_ms == kLongAgo) return {era, {UINT64_MAX}};
   return {era, std::max(stamp, Stamp{std::min(deadline_ms, kLastMillisecond) << 16})};
 }
 
@@ -78,7 +80,8 @@ std::vector<std::uint64_t> DueInstantsOf(const Row& row) {
   instants.push_back(header.life.ends_ms);
   instants.push_back(ms_of(header.deleted_at));
   for (const Timer& timer : header.timers) {
-    instants.push_back(timer.deadline_ms == kNoDeadline ? ms_of(timer.stamp) : timer.deadline_ms);
+    const bool has_no_instant = timer.deadline_ms == kNoDeadline || timer.deadline_ms == kLongAgo;
+    instants.push_back(has_no_instant ? ms_of(timer.stamp) : timer.deadline_ms);
   }
   for (const Version& version : row.versions) instants.push_back(version.lineage.deadline_ms);
   std::erase(instants, 0);

@@ -75,6 +75,7 @@ class TransactionSlot final : public types::OrderedSlot {
 
   void Abort() override { run_.may_write = false; }
   void Spend(Duration time) override { spent_ += time; }
+  void BeginEviction() { run_.is_eviction = true; }
 
   // A program that is refused as a whole has the refusal for its result.
   local::RangeDecision Decide(api::ClientAnswer result) {
@@ -191,6 +192,7 @@ local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& r
   return OrderOfProgram(
       key, ring, minter, {}, true, UINT64_MAX,
       [name = key.key, is_due = std::move(is_due)](Moment, TransactionSlot& slot) {
+        slot.BeginEviction();
         TransactionKey& open = slot.Open(name);
         const bool deletes = is_due(open);
         if (deletes) open.Erase();

@@ -62,6 +62,8 @@ class TransactionKey final : public types::OpenKey {
   bool PrepareField(Kind kind, ByteView name, const Bytes& field);
   // Writes the increment, or else `sum` as a value if the increment does not lead there.
   void AddOrPut(Kind kind, ByteView name, crdt::Amount by, ByteView sum);
+  // Writes a sum that no increment leads to, or refuses if that could drop another region's.
+  void PutSum(Kind kind, ByteView name, ByteView sum);
   // Deletes the counter and the collections, where that has anything to write.
   void ClearHeld();
   void ForgetTtlIfEmpty(Kind kind);

@@ -38,12 +38,19 @@ bool TransactionKey::PrepareField(Kind kind, ByteView name, const Bytes& field) 
 // A counter can outgrow 64 bits although the sum fits.
 void TransactionKey::AddOrPut(Kind kind, ByteView name, crdt::Amount by, ByteView sum) {
   const Bytes counter = CounterOfEntry(kind, name);
-  if (!crdt::IsCollection(kind) || PrepareField(kind, name, counter)) {
-    writes_.Increment(counter, by);
-    const std::optional<types::Item> after = Find(kind, name);
-    if (after && after->IsSum() && after->text() == sum) return;
-  }
-  OpenKey::AddUpTo(kind, name, sum);
+  if (crdt::IsCollection(kind) && !PrepareField(kind, name, counter))
+    return OpenKey::AddUpTo(kind, name, sum);
+  writes_.Increment(counter, by);
+  const std::optional<types::Item> after = Find(kind, name);
+  if (!after || !after->IsSum() || after->text() != sum) PutSum(kind, name, sum);
+}
+
+void TransactionKey::PutSum(Kind kind, ByteView name, ByteView sum) {
+  if (!run_.MustMergeExactly()) return OpenKey::AddUpTo(kind, name, sum);
+  run_.Refuse(api::Refused(
+      api::Status::kBadRequest,
+      "under `merge: strict`, increments add up only on a plain decimal number, and within 64 "
+      "bits; SET the number, or use a database with a `home`"));
 }
 
 // The amount is the difference of the two texts. It includes the rounding error, so one region
@@ -52,7 +59,7 @@ void TransactionKey::AddUpTo(Kind kind, ByteView name, ByteView sum) {
   const std::optional<types::Item> held = Find(kind, name);
   const std::optional<crdt::Amount> before = types::AmountIn(held ? held->text() : "0");
   const std::optional<crdt::Amount> after = types::AmountIn(sum);
-  if (!MergesUpdates() || !before || !after) return OpenKey::AddUpTo(kind, name, sum);
+  if (!MergesUpdates() || !before || !after) return PutSum(kind, name, sum);
   const crdt::Amount by = crdt::Minus(*after, *before).amount;
   if (run_.Allows(api::Increment{OnElement(CounterOfEntry(kind, name)), by.whole}))
     AddOrPut(kind, name, by, sum);

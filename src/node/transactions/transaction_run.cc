@@ -4,6 +4,7 @@
 #include "base/cluster_slot.h"
 #include "base/hash.h"
 #include "node/requests/key_request.h"
+#include "topology/merged_databases.h"
 
 namespace meridian::node {
 
@@ -21,6 +22,10 @@ bool TransactionRun::Allows(const api::KeyCommand& request) {
   if (!objection) return !usage.IsTooLarge();
   Refuse(*std::move(objection));
   return false;
+}
+
+bool TransactionRun::MustMergeExactly() const {
+  return topology::MergeRulesOf(ring.topology(), space, ring.format()).refuses_winners;
 }
 
 // The seed differs from call to call, and between the programs of one batch.

@@ -49,6 +49,8 @@ struct TransactionRun {
   // unless it returns true.
   bool Allows(const api::KeyCommand& request);
   Random Dice();
+  // Whether several regions write under `merge: strict`, so that a write must merge exactly.
+  bool MustMergeExactly() const;
 
   local::LocalRows& copy;
   const topology::Ring& ring;
@@ -67,6 +69,7 @@ struct TransactionRun {
   std::optional<api::ClientAnswer> refusal{};
   std::optional<api::ClientAnswer> no_room{};  // This refuses the whole transaction.
   std::uint64_t seeds = 0;
+  bool is_eviction = false;  // It has only one step, however large its key is.
 };
 
 }  // namespace meridian::node

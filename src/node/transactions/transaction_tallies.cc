@@ -428,6 +428,11 @@ bool TransactionTallies::IsWorthSearchingForCells(Kind kind) {
          CanReadAll(kind, kSmallKeysSearched * SmallRows());
 }
 
+bool TransactionTallies::MayHaveCells(Kind kind) {
+  const std::optional<types::Tally>& tally = Open(kind).tally;
+  return !tally || tally->summary().has_cells;
+}
+
 void TransactionTallies::WriteMark(Kind kind, crdt::Version version) {
   Known& known = Open(kind);
   known.has_written = true;

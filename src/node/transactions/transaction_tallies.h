@@ -57,6 +57,7 @@ class TransactionTallies {
   void WriteMark(Kind kind, crdt::Version version);
   // Whether a map has counters, and so few rows that a delete can afford to look for them.
   bool IsWorthSearchingForCells(Kind kind);
+  bool MayHaveCells(Kind kind);
 
  private:
   struct Glanced {

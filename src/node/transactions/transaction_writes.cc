@@ -175,14 +175,46 @@ void TransactionWrites::DeleteKnownCells(Kind kind) {
     return true;
   };
   if (tallies_.IsWorthSearchingForCells(kind)) {
-    rows_.Scan(crdt::FirstOf(kind), crdt::EndOf(kind), delete_cell);
-  } else {
-    rows_.ScanKnown(crdt::FirstOf(kind), crdt::EndOf(kind), delete_cell);
+    return rows_.Scan(crdt::FirstOf(kind), crdt::EndOf(kind), delete_cell);
   }
+  if (run_.MustMergeExactly() && !run_.is_eviction) ReadVisibleCells(kind);
+  rows_.ScanKnown(crdt::FirstOf(kind), crdt::EndOf(kind), delete_cell);
+}
+
+// If there are too many for one run, DEL goes on in slices.
+void TransactionWrites::ReadVisibleCells(Kind kind) {
+  if (!tallies_.MayHaveCells(kind) || tallies_.SizeOf(kind) == 0) return;
+  ByteView last;
+  std::vector<Bytes> summed;
+  const auto note = [&](ByteView element, const crdt::Row&) {
+    last = element;
+    return true;
+  };
+  tallies_.ScanVisible(
+      kind, note, [&](const types::CounterTally&) { summed.emplace_back(types::EntryOf(last)); });
+  for (const Bytes& field : summed) tallies_.ScanLive(types::CellsOf(field), note);
 }
 
 bool TransactionWrites::Remove(Kind kind, ByteView element) {
   return DeleteRows(kind, types::RowsOf(kind, element));
+}
+
+// A concurrent write of a block repeats the maxima that it has seen, so it must go with them. A
+// sketch's text is deleted when it is turned into blocks, and that ends nothing.
+types::KeyView TransactionWrites::ViewForDelete(Kind kind, const types::Extent& extent) {
+  types::KeyView view = rows_.ViewOf(kind);
+  if (!crdt::HasMaxima(kind) || !extent.exists || !run_.MustMergeExactly() ||
+      tallies_.GlanceAt(Kind::kRegister).exists) {
+    return view;
+  }
+  crdt::Header header = view.HeaderOf(kind);
+  std::erase_if(header.timers, [&](const crdt::Timer& old) {
+    return old.deadline_ms == crdt::kLongAgo && old.era <= extent.highest_era;
+  });
+  header.timers.push_back({0, extent.highest_era, crdt::kLongAgo, extent.latest});
+  header.SortTimers();
+  view.SetHeader(kind, std::move(header));
+  return view;
 }
 
 void TransactionWrites::Clear(Kind kind) {
@@ -201,8 +233,10 @@ void TransactionWrites::Clear(Kind kind) {
     Remove(kind, types::EntryOf(element));
   }
   const Bytes life = crdt::LifeElement(kind);
-  crdt::Version header = rules.HeaderAfter({extent, true, 0, dots.value_or(crdt::SeenVector{})},
-                                           StampFor(life, rules.FloorOf(extent)));
+  const types::KeyView view = ViewForDelete(kind, extent);
+  crdt::Version header = types::WriteRules(view, kind)
+                             .HeaderAfter({extent, true, 0, dots.value_or(crdt::SeenVector{})},
+                                          StampFor(life, rules.FloorOf(extent)));
   dots ? tallies_.WriteMark(kind, std::move(header)) : tallies_.Write(life, std::move(header));
 }
 

@@ -55,6 +55,9 @@ class TransactionWrites {
   // Returns whether any of the rows was visible.
   bool DeleteRows(Kind kind, const types::ElementRange& range);
   void DeleteKnownCells(Kind kind);
+  void ReadVisibleCells(Kind kind);
+  // Returns the view from whose header a delete of the whole kind goes on.
+  types::KeyView ViewForDelete(Kind kind, const types::Extent& extent);
   void SetTimer(Kind kind, const types::HeaderEdit& edit);
   void ExpireValue(const types::Extent& extent, std::uint64_t deadline_ms);
 
