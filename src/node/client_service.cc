@@ -141,11 +141,11 @@ void ClientService::ReadChanged(Moment now, ChangeFeed::Ended ended) {
   if (page == nullptr)
     return AnswerTo(ended.tag, api::EncodeAnswer(std::get<api::ClientAnswer>(ended.page)));
   BatchPlace at{tickets_.Next(), 0};
-  batches_.Begin(at.batch, ended.tag, 1 + page->rows.size());
+  ChangeFeed::Reads reads = changes_.ReadsOf(ended.space, *page);
+  batches_.Begin(at.batch, ended.tag, 1 + reads.commands.size(), reads.revise);
   AnswerTo(at, Encode(*page), turn_.Barrier());
-  for (const api::ChangedRow& row : page->rows) {
-    batches_.Queue({at.batch, ++at.place, ChangeFeed::ReadOf(ended.space, row), now.monotonic});
-  }
+  for (api::KeyCommand& read : reads.commands)
+    batches_.Queue({at.batch, ++at.place, std::move(read), now.monotonic});
 }
 
 void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) {

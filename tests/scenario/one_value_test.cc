@@ -138,6 +138,56 @@ TEST_P(OneValueTest, LevelsThatCannotCoverIncrementsAreRefused) {
   EXPECT_EQ(InRedis(), "3");
 }
 
+TEST(OneValueFeedTest, EachLineOfANumberHasAllOfIt) {
+  ClusterOptions options = RedisRegions::OptionsOf(2, 1);
+  options.topology.namespaces[1].changes_s = 3600;
+  RedisRegions regions(options);
+  Bytes cursor;
+  const auto lines = [&] {
+    regions.Sync();
+    std::string text;
+    for (bool has_more = true; has_more;) {
+      const api::ClientAnswer answer =
+          regions.s.Ask(RedisRegions::NodeOf(1), api::ReadChanges{"last", cursor});
+      const auto page = OrStop(Decode<api::ChangePage>(answer.values.at(0)));
+      EXPECT_EQ(answer.values.size(), page.rows.size() + 1);
+      for (std::size_t i = 0; i < page.rows.size(); ++i) {
+        const api::ClientAnswer read = OrStop(api::DecodeAnswer(answer.values.at(i + 1)));
+        text += Bytes(crdt::TraitsOf(page.rows[i].kind).http_name) + ' ' +
+                (read.values.empty() ? "deleted" : read.values[0]) + ';';
+      }
+      cursor = page.next;
+      has_more = page.has_more;
+    }
+    return text;
+  };
+  regions.Say(1, "SET k 100");
+  EXPECT_EQ(lines(), "kv 100;");
+  regions.Isolate();
+  regions.Say(1, "DECRBY k 100");
+  EXPECT_EQ(lines(), "kv 0;counter 0;");
+  regions.Say(1, "SET k 7");
+  EXPECT_EQ(lines(), "kv 7;counter deleted;");
+
+  regions.Isolate();
+  regions.Say(2, "SET k 20");
+  regions.Say(1, "INCR k");
+  EXPECT_EQ(lines(), "kv 21;counter 21;");
+  regions.Say(1, "DEL k");
+  EXPECT_EQ(lines(), "kv deleted;counter deleted;");
+}
+
+TEST(OneValueShippingTest, ANumberIsReplacedAtOnceInAnotherRegion) {
+  RedisRegions regions(RedisRegions::OptionsOf(2, 3));
+  regions.Say(1, "SET k 100, DECRBY k 97");
+  regions.Sync();
+  regions.Say(1, "SET k 50");
+  std::string shown = "3";
+  for (std::uint32_t i = 0; i < 2000 && shown == "3"; ++i)
+    shown = regions.Say(Scenario::Node(2, 1 + i % 3), "GET k");
+  EXPECT_EQ(shown, "50");
+}
+
 TEST(OneValueListingTest, AFieldIsListedWithItsSum) {
   RedisRegions regions(RedisRegions::OptionsOf(1, 1));
   regions.Say(1, "HSET k a 100, HINCRBY k a -97, HINCRBY k b 2, HINCRBYFLOAT k c 0.5");

@@ -4,7 +4,9 @@
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "crdt/kind_traits.h"
+#include "local/coordinator/increments_beside.h"
 #include "local/replica/partition_range.h"
+#include "types/string.h"
 
 namespace meridian::node {
 namespace {
@@ -20,6 +22,66 @@ api::ClientAnswer BeginAgain(const std::string& why) {
   return Refused(api::Status::kGone, why + "; begin again without a cursor, with all live keys");
 }
 
+// A counter is read without its value, because it has a line only while there are increments.
+api::KeyCommand ReadOfChange(const std::string& space, const api::ChangedRow& row) {
+  api::OnKey on{space, row.key, {.timeout_ms = 5000, .sloppy = false}, {}};
+  on.options.keeps_halves_apart = row.kind == api::Kind::kCounter;
+  if (row.is_whole) return api::List{on, row.kind, {}, {}, {}, 1};
+  if (crdt::HasFields(row.kind)) return api::List{on, row.kind, row.name, row.name + '\0', {}, 1};
+  if (crdt::HasOnlyNames(row.kind)) on.element = api::MemberElement(row.name);
+  if (row.kind != api::Kind::kCounter) return api::Get{on};
+  on.element = api::CounterElement();
+  return api::GetCounter{on};
+}
+
+// A change of a key's value or of its counter may change the number that both show.
+std::vector<api::ChangedRow> WithOtherHalves(const std::vector<api::ChangedRow>& rows) {
+  std::set<api::ChangedRow> all(rows.begin(), rows.end());
+  for (const api::ChangedRow& row : rows) {
+    if (crdt::IsCollection(row.kind)) continue;
+    all.insert({row.key, api::Kind::kRegister, {}});
+    all.insert({row.key, api::Kind::kCounter, {}});
+  }
+  return {all.begin(), all.end()};
+}
+
+// Beside a text, the increments stay as they are.
+void TakeNumberOfValue(api::ClientAnswer& counter, ByteView value_answer) {
+  const Result<api::ClientAnswer> value = api::DecodeAnswer(value_answer);
+  if (!value || value->status != api::Status::kOk || value->values.size() != 1) return;
+  const std::optional<crdt::Amount> number = types::AmountIn(value->values.front());
+  if (!number) return;
+  counter.values = {types::TextOfAmount(*number)};
+  counter.expires_in_ms = value->expires_in_ms;
+}
+
+// The page is followed by the answers for WithOtherHalves, in which a key's value precedes its
+// counter. A counter that has not changed and has no increments is left out again.
+void TellWholeNumbers(std::vector<Bytes>& answers) {
+  api::ChangePage page = OrStop(Decode<api::ChangePage>(answers.front()));
+  const std::vector<api::ChangedRow> changed = std::exchange(page.rows, {});
+  std::vector<Bytes> told(1);
+  std::size_t value_at = 0;
+  std::size_t place = 0;
+  for (api::ChangedRow& row : WithOtherHalves(changed)) {
+    Bytes& answer = answers[++place];
+    if (row.kind == api::Kind::kRegister) value_at = told.size();
+    if (row.kind == api::Kind::kCounter) {
+      Result<api::ClientAnswer> counter = api::DecodeAnswer(answer);
+      const bool is_absent = counter && counter->status == api::Status::kNotFound;
+      if (is_absent && !std::ranges::binary_search(changed, row)) continue;
+      if (counter && counter->status == api::Status::kOk) {
+        TakeNumberOfValue(*counter, told[value_at]);
+        answer = api::EncodeAnswer(*counter);
+      }
+    }
+    page.rows.push_back(std::move(row));
+    told.push_back(std::move(answer));
+  }
+  told.front() = Encode(page);
+  answers = std::move(told);
+}
+
 }  // namespace
 
 ChangeFeed::NodePlace& ChangeFeed::Cursor::Of(NodeId node) {
@@ -27,16 +89,13 @@ ChangeFeed::NodePlace& ChangeFeed::Cursor::Of(NodeId node) {
   return at != nodes.end() ? *at : nodes.emplace_back(NodePlace{node});
 }
 
-api::KeyCommand ChangeFeed::ReadOf(const std::string& space, const api::ChangedRow& row) {
-  // A value and its counter each have their own lines, and only one of them changes at a time.
-  api::OnKey on{
-      space, row.key, {.timeout_ms = 5000, .sloppy = false, .keeps_halves_apart = true}, {}};
-  if (row.is_whole) return api::List{on, row.kind, {}, {}, {}, 1};
-  if (crdt::HasFields(row.kind)) return api::List{on, row.kind, row.name, row.name + '\0', {}, 1};
-  if (crdt::HasOnlyNames(row.kind)) on.element = api::MemberElement(row.name);
-  if (row.kind != api::Kind::kCounter) return api::Get{on};
-  on.element = api::CounterElement();
-  return api::GetCounter{on};
+ChangeFeed::Reads ChangeFeed::ReadsOf(const std::string& space, const api::ChangePage& page) const {
+  const topology::Namespace* const found = ring_.topology().FindNamespace(space);
+  const bool has_numbers = found != nullptr && local::JoinsIncrements(ring_, found->id);
+  Reads reads{{}, has_numbers ? TellWholeNumbers : nullptr};
+  for (const api::ChangedRow& row : has_numbers ? WithOtherHalves(page.rows) : page.rows)
+    reads.commands.push_back(ReadOfChange(space, row));
+  return reads;
 }
 
 void ChangeFeed::Start(Moment now, RequestTag tag, const api::ReadChanges& read) {

@@ -53,8 +53,13 @@ class ChangeFeed {
   // To be told once all that is written here is durable.
   std::vector<Ended> TakeEnded() { return std::exchange(ended_, {}); }
 
-  // The read that tells what the row is now.
-  static api::KeyCommand ReadOf(const std::string& space, const api::ChangedRow& row);
+  // The reads that tell what the rows of a page are now, and what is made of their answers. These
+  // follow the encoded page.
+  struct Reads {
+    std::vector<api::KeyCommand> commands;
+    void (*revise)(std::vector<Bytes>& answers) = nullptr;
+  };
+  Reads ReadsOf(const std::string& space, const api::ChangePage& page) const;
 
  private:
   struct NodePlace {

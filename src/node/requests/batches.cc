@@ -22,8 +22,9 @@ std::size_t Batches::Batch::ReadsAtOnce() const {
                                  kFirstReads + kMoreReadsPerAnswer * reads_answered);
 }
 
-void Batches::Begin(std::uint64_t id, RequestTag tag, std::size_t count) {
-  batches_[id] = {tag, std::vector<Bytes>(count), std::vector<Use>(count), count};
+void Batches::Begin(std::uint64_t id, RequestTag tag, std::size_t count, Revise revise) {
+  Batch& batch = batches_[id] = {tag, std::vector<Bytes>(count), std::vector<Use>(count), count};
+  batch.revise = revise;
 }
 
 void Batches::Queue(Next next) {
@@ -83,6 +84,7 @@ std::optional<Batches::Ended> Batches::Add(std::uint64_t id, std::size_t place, 
   if (--batch.awaited != 0) return std::nullopt;
   api::ClientAnswer whole;
   whole.values = std::move(batch.answers);
+  if (batch.revise != nullptr) batch.revise(whole.values);
   Ended ended{batch.tag, api::EncodeAnswer(whole), batch.after};
   all_bytes_ -= batch.bytes;
   to_look_at_.erase(id);

@@ -41,8 +41,10 @@ class Batches {
 
   explicit Batches(std::size_t all_bytes_max = SIZE_MAX) : all_bytes_max_(all_bytes_max) {}
 
-  // `count` is at least 1.
-  void Begin(std::uint64_t id, RequestTag tag, std::size_t count);
+  using Revise = void (*)(std::vector<Bytes>& answers);
+
+  // `count` is at least 1. If there is a `revise`, it gets all answers before they are sent.
+  void Begin(std::uint64_t id, RequestTag tag, std::size_t count, Revise revise = nullptr);
   void Queue(Next next);
   // Returns a queued command that may begin now, if there is one.
   std::optional<Next> TakeNext();
@@ -65,6 +67,7 @@ class Batches {
     std::size_t reads_running = 0;
     std::size_t reads_answered = 0;
     std::size_t largest_answer = 1;
+    Revise revise = nullptr;
   };
 
   // Returns the answer, or a refusal in its place if there is no room for it.

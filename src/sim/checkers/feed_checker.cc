@@ -1,5 +1,8 @@
 #include "sim/checkers/feed_checker.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "base/fail_stop.h"
 #include "types/collection.h"
 #include "types/string.h"
@@ -45,7 +48,23 @@ void FeedChecker::Follow() {
                          [this] { Follow(); });
 }
 
+bool FeedChecker::AreNumbersWhole() const {
+  return std::ranges::all_of(
+             cluster_.nodes(),
+             [&](ProcessId node) {
+               return node.region != region_ || !cluster_.at(node).up() ||
+                      cluster_.ring_node(node).ring().Supports(Capability::kCommutingUpdates);
+             }) &&
+         cluster_.ring(region_).Supports(Capability::kCommutingUpdates);
+}
+
 void FeedChecker::ReadPage() {
+  if (!AreNumbersWhole()) {
+    has_halves_ = true;
+  } else if (std::exchange(has_halves_, false)) {
+    cursor_.clear();
+    copy_.clear();
+  }
   const ProcessId node =
       NodeProcess(region_, random_.Pick(cluster_.ring(region_).region().nodes).id);
   cluster_.Ask(node, api::ReadChanges{kFollowedSpace, cursor_},
@@ -128,6 +147,17 @@ FeedChecker::Copy FeedChecker::ReadStore() const {
   Copy store;
   for (const auto& [row, entry] : entries) {
     if (entry.Exists()) store[row] = TextOfEntry(entry.value.values, entry.counter.Value());
+  }
+  if (!AreNumbersWhole()) return store;
+  for (const auto& [row, entry] : entries) {
+    if (row.kind != crdt::Kind::kCounter || !entry.Exists()) continue;
+    const api::ChangedRow of_value{row.key, crdt::Kind::kRegister, {}};
+    const auto set = entries.find(of_value);
+    const bool is_set = set != entries.end() && set->second.Exists();
+    const std::optional<types::Item> item = types::Item::Of(
+        is_set ? std::optional<ByteView>(set->second.value.values.front()) : std::nullopt,
+        entry.counter.Value());
+    if (item->IsSum()) store[row] = store[of_value] = '"' + item->computed + '"';
   }
   return store;
 }

@@ -3,7 +3,8 @@
 //
 //     store: cart has milk       copy: cart has nothing       "unmirrored"
 //
-// The copy may keep what it was told to expire during the run. After a 410 it begins again.
+// The copy may keep what it was told to expire during the run. After a 410 it begins again, and
+// so it does once an upgrade has made one number of a value and its counter.
 
 #pragma once
 
@@ -31,6 +32,7 @@ class FeedChecker {
   using Copy = std::map<api::ChangedRow, std::string>;
 
   void Follow();
+  bool AreNumbersWhole() const;
   void ReadPage();
   // Returns false if a row of the page could not be read.
   bool Take(const api::ChangePage& page, const std::vector<Bytes>& reads);
@@ -46,6 +48,7 @@ class FeedChecker {
   std::uint64_t page_ = 0;  // Only the answer to the last request counts.
   std::uint64_t ends_reached_ = 0;
   bool is_on_ = false;
+  bool has_halves_ = false;  // The copy may have values without their increments.
 };
 
 }  // namespace meridian::sim
