@@ -204,7 +204,7 @@ WEAKENINGS = {
     "no-lease": of_log("memory.cc", " || MostVoters(memory, own) > 2", ""),
     "restart-forgets": of_log("member.cc", "if (!own.is_home) memory.heard_home_at = now;", ""),
     "early-shrink": of_log("memory.cc", "is_committed ? 0 : voters.former_count", "0"),
-    "same-id": of_log("step.cc", "if (copy_.rows().Read(DoubtRow()))", "if (false)"),
+    "same-id": of_log("step.cc", "if (is_doubted)", "if (false)"),
     "lost-vote": of_log("step_standby.cc", "own_.complete_at = common;", "TakeNewId();"),
     "sole-voter": of_log("member.cc", "voters.ids.size() > 1 || voters.may_serve_alone", "true"),
     "late-page": of_log("step_standby.cc", "page.after.at.index < own_.last.at.index", "false"),

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 
 namespace meridian::homelog {
 namespace {
@@ -72,6 +73,7 @@ Copy::Copy(Rows& rows) : rows_(rows), stored_(rows.Read(StateRow()).value_or(Byt
 }
 
 void Copy::Save() {
+  MERIDIAN_CHECK(is_readable_);
   if (EncodeVersioned(kLogRowVersion, state_) == stored_) return;
   ++state_.serial;
   stored_ = EncodeVersioned(kLogRowVersion, state_);
@@ -88,6 +90,7 @@ EntryHeader Copy::NextHeader(std::uint64_t now_ms) const {
 
 void Copy::Apply(const Entry& entry, Source source) {
   const std::uint64_t index = entry.header.at.index;
+  MERIDIAN_CHECK(index == state_.last.at.index + 1);
   if (state_.condition == Condition::kComplete) {
     if (!source.commands.empty()) state_.sourced_at = index;
     Record record{entry, state_.last, {}, std::move(source)};
@@ -134,15 +137,21 @@ bool Copy::Undo(std::uint64_t now_ms, Budget& budget) {
   const Position at = state_.last.at;
   std::optional<Record> record = ReadRecord(at.index);
   if (!record || !record->replaced) return false;
-  for (std::size_t i = record->entry.changes.size(); i-- != 0;) {
-    rows_.Write(record->entry.changes[i].row, std::move((*record->replaced)[i]));
+  const std::vector<Change>& changes = record->entry.changes;
+  for (std::size_t i = changes.size(); i-- != 0;) {
+    rows_.Write(changes[i].row, (*record->replaced)[i]);
   }
+  MERIDIAN_CHECK(changes.empty() || rows_.Read(changes.front().row) == record->replaced->front());
+  const bool was_answered = !record->source.commands.empty() && !record->source.awaits_commit;
+  const std::uint64_t discards = state_.next_discard;
   const bool is_unanswered =
       record->source.awaits_commit && at.term.generation == state_.promised.generation;
   if (!record->source.commands.empty() && !is_unanswered) {
     AddDiscard({now_ms, state_.last.time_ms, at.index, std::move(record->source.commands)});
   }
-  budget.Spend(2 + record->entry.changes.size(), EraseRecord(at.index));
+  // No write that a client was told of is undone without a trace.
+  MERIDIAN_CHECK(!was_answered || state_.next_discard != discards);
+  budget.Spend(2 + changes.size(), EraseRecord(at.index));
   state_.last = std::move(record->previous);
   state_.history.CutBehind(state_.last.at.index);
   state_.committed = std::min(state_.committed, state_.last.at.index);
@@ -151,6 +160,7 @@ bool Copy::Undo(std::uint64_t now_ms, Budget& budget) {
 }
 
 void Copy::TrimOne(Budget& budget) {
+  MERIDIAN_CHECK(state_.floor < state_.last.at.index);
   budget.Spend(1, EraseRecord(++state_.floor));
   if (state_.floor == state_.last.at.index) state_.log_bytes = 0;
 }

@@ -1,6 +1,7 @@
 #include "homelog/entry.h"
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/hash.h"
 
 namespace meridian::homelog {
@@ -30,6 +31,7 @@ std::size_t SizeOf(const Entry& entry) {
 }
 
 void History::Extend(const Position& at) {
+  MERIDIAN_CHECK(starts_.empty() || starts_.back().index < at.index);
   if (!starts_.empty() && starts_.back().term == at.term) return;
   if (starts_.size() >= kTermsMax) starts_.erase(starts_.begin());
   starts_.push_back(at);

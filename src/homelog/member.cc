@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/check.h"
+
 namespace meridian::homelog {
 namespace {
 
@@ -18,6 +20,7 @@ constexpr Duration kBusyHomeAwaitedFor = std::chrono::seconds(20);
 constexpr Duration kOrdersHoldFor = std::chrono::seconds(10);
 constexpr Duration kBetweenEndsOfHome = milliseconds(100);
 constexpr std::uint64_t kPulseMsMax = std::uint64_t{1} << 50;  // No clock overflows with this.
+constexpr std::uint64_t kIndexMax = std::uint64_t{1} << 62;    // No log overflows from here.
 constexpr std::uint64_t kEntriesWorthATrim = 256;
 constexpr std::size_t kAppendBytesMax = std::size_t{256} << 10;
 constexpr std::size_t kInboxMessagesMax = 2048;
@@ -35,6 +38,44 @@ std::size_t BytesInInbox(const Message& message) {
   std::size_t bytes = message.append.page ? SizeOf(message.append.page->rows) : 0;
   for (const Entry& entry : message.append.entries) bytes += SizeOf(entry);
   return bytes;
+}
+
+bool IsWellFormed(const EntryHeader& header) {
+  return header.at.index != 0 && header.at.index <= kIndexMax && !header.voters.ids.empty();
+}
+
+// A region sends appends only in a term of its own, so a home never follows one of its own term.
+bool IsWellFormed(const Message& message) {
+  if (message.kind != Message::Kind::kAppend) return true;
+  const Append& append = message.append;
+  return message.from.promised.home.region == message.from.copy.region &&
+         (!append.page || IsWellFormed(append.page->after)) &&
+         std::ranges::all_of(append.entries,
+                             [](const Entry& entry) { return IsWellFormed(entry.header); });
+}
+
+// A request that writes nothing waits for the next entry, which shows that this was still the home.
+Logged WriteRequest(const Settings& settings, std::uint64_t now_ms, Copy& copy,
+                    std::vector<Change> changes, Bytes commands) {
+  Logged logged;
+  EntryHeader header = copy.NextHeader(now_ms);
+  if (settings.survives_region && header.voters.ids.size() > 1) logged.awaits = header.at;
+  if (changes.empty()) return logged;
+  logged.entry = Entry{std::move(header), std::move(changes)};
+  copy.Apply(*logged.entry, {std::move(commands), logged.awaits.has_value()});
+  copy.Save();
+  return logged;
+}
+
+// No other region can have become the home. Either a majority has just heard this one, or there is
+// no majority without it, neither of the latest voters nor of the committed ones.
+void CheckIsSoleHome(Instant now, const Memory& memory, const State& own) {
+  MERIDIAN_CHECK(own.is_home && own.last.heir == RegionId{} && own.reign == memory.state.reign);
+  const Voters& voters = own.last.voters;
+  const bool has_lease =
+      memory.Leads(own) && now - std::max(memory.leased_at, memory.echoed_at) < kLease;
+  MERIDIAN_CHECK(has_lease || (!memory.settings.survives_region && voters.ids.size() <= 2));
+  MERIDIAN_CHECK(has_lease || voters.former_count <= 2 || memory.CommittedOf(own) >= voters.since);
 }
 
 }  // namespace
@@ -57,7 +98,7 @@ void Member::Configure(Settings settings) {
 void Member::Receive(Instant now, Message message) {
   const Standing& from = message.from;
   const auto at = memory_.peers.find(from.copy.region);
-  if (at == memory_.peers.end()) return;
+  if (at == memory_.peers.end() || !IsWellFormed(message)) return;
   Peer& peer = at->second;
   const State& own = memory_.state;
   if (message.kind == Message::Kind::kBusy) {
@@ -173,6 +214,8 @@ Instant Member::StepDueAtHome(Instant now) const {
 }
 
 void Member::BeginStep(Instant now) {
+  MERIDIAN_CHECK(!running_);
+  MERIDIAN_CHECK(std::ranges::is_sorted(inbox_, {}, RankInInbox));
   running_ = {random_.Next() | 1, std::exchange(inbox_, {}), std::exchange(orders_, {})};
   inbox_bytes_ = 0;
   has_work_ = false;
@@ -317,6 +360,7 @@ void Member::Offer(Instant now, RegionId region, const Entry& entry) {
 // An entry of an earlier term may be held by a majority and still be replaced.
 void Member::Commit() {
   const State& own = memory_.state;
+  MERIDIAN_CHECK(memory_.Leads(own));
   const Voters& voters = own.last.voters;
   std::vector<std::uint64_t> held;
   for (const CopyId voter : voters.ids) {
@@ -328,10 +372,16 @@ void Member::Commit() {
   std::ranges::sort(held, std::greater());
   const std::uint64_t index = std::min(held.at(held.size() / 2), own.last.at.index);
   if (index < own.history.FirstOfLastTerm()) return;
+  const std::uint64_t released = memory_.released;
   memory_.committed = std::max(memory_.committed, index);
   if (voters.ids.size() > 1 || voters.may_serve_alone) {
     memory_.released = std::max(memory_.released, index);
   }
+  // A reply is released only when two regions hold its entry, unless one may serve alone.
+  const auto holders =
+      std::ranges::count_if(held, [&](std::uint64_t last) { return last >= memory_.released; });
+  MERIDIAN_CHECK(memory_.released == released || holders >= 2 || voters.may_serve_alone);
+  MERIDIAN_CHECK(memory_.released <= memory_.committed);
   for (auto& written = memory_.written; !written.empty() && written.front().first <= index;) {
     memory_.leased_at = written.front().second;
     written.pop_front();
@@ -356,15 +406,15 @@ void Member::CountEchoes() {
   }
 }
 
-// A request that writes nothing waits for the next entry, which shows that this was still the home.
 Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands) const {
-  Logged logged;
-  EntryHeader header = copy.NextHeader(EpochMilliseconds(now.wall));
-  if (memory_.settings.survives_region && header.voters.ids.size() > 1) logged.awaits = header.at;
-  if (changes.empty()) return logged;
-  logged.entry = Entry{std::move(header), std::move(changes)};
-  copy.Apply(*logged.entry, {std::move(commands), logged.awaits.has_value()});
-  copy.Save();
+  const State& own = copy.state();
+  CheckIsSoleHome(now.monotonic, memory_, own);
+  const Position next{own.promised, own.last.at.index + 1};
+  Logged logged = WriteRequest(memory_.settings, EpochMilliseconds(now.wall), copy,
+                               std::move(changes), std::move(commands));
+  // Under `region` every reply waits for an entry that the log lacked when its request began.
+  MERIDIAN_CHECK(logged.awaits == next || !memory_.settings.survives_region ||
+                 own.last.voters.ids.size() <= 1);
   return logged;
 }
 
@@ -419,6 +469,7 @@ void Member::Send(RegionId region, Message::Kind kind, bool is_beat) {
 }
 
 Append& Member::AppendTo(RegionId region) {
+  MERIDIAN_CHECK(memory_.Leads(memory_.state));
   const auto [open, is_new] = open_.try_emplace(region, outbox_.size(), 0);
   if (is_new) {
     const State& own = memory_.state;
@@ -447,6 +498,7 @@ std::vector<Addressed> Member::TakeMessages() {
 bool Member::HasHandedOver() const {
   const State& own = memory_.state;
   if (!has_stepped_as_leaver_) return false;
+  MERIDIAN_CHECK(!memory_.settings.Stays(memory_.settings.self));
   if (own.condition == Condition::kBlank) return !memory_.has_rows;
   if (own.condition == Condition::kClearing || own.condition == Condition::kCopying) return true;
   return own.condition == Condition::kComplete && !own.last.voters.Has(own.id) &&

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::homelog {
 namespace {
 
@@ -30,6 +32,7 @@ bool PageFlights::OnCursor(Instant now, const std::optional<Bytes>& cursor) {
     Measure(now, flights_.front());
     bytes_ -= flights_.front().bytes;
   }
+  MERIDIAN_CHECK(empty() == (bytes_ == 0));
   return flights_.size() != before;
 }
 
@@ -50,6 +53,7 @@ void PageFlights::Rewind() {
 }
 
 std::optional<Bytes> PageFlights::Next() const {
+  MERIDIAN_CHECK(!empty());
   const Bytes& place = flights_.back().until;
   const bool has_room = bytes_ < window_ && flights_.size() < kPagesMax;
   return has_room && !place.empty() ? std::optional(place) : std::nullopt;

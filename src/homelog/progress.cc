@@ -1,5 +1,6 @@
 #include "homelog/progress.h"
 
+#include "base/check.h"
 #include "base/command_limits.h"
 
 namespace meridian::homelog {
@@ -37,6 +38,7 @@ void Progress::OnReport(Instant now, const Standing& standby, const State& home)
   for (; !flights_.empty() && flights_.front().first <= held_; flights_.pop_front()) {
     flight_bytes_ -= flights_.front().second;
   }
+  MERIDIAN_CHECK(flights_.empty() == (flight_bytes_ == 0));
 }
 
 void Progress::NoteProgress(Instant now) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "homelog/step.h"
 
 namespace meridian::homelog {
@@ -84,6 +85,7 @@ bool Step::HasLostEntries() const {
 }
 
 void Step::Write(EntryHeader header) {
+  MERIDIAN_CHECK(own_.is_home && header.at.term == own_.promised);
   result_.written = Entry{std::move(header)};
   copy_.Apply(*result_.written);
 }
@@ -111,6 +113,11 @@ void Step::Lead() {
   if (voters) {
     header.voters = *std::move(voters);
     Note("makes " + NamesOfVoters(settings_, header.voters) + " its voters");
+    // Voters change one at a time, and only after the last change is committed.
+    const Voters& former = own_.last.voters;
+    MERIDIAN_CHECK(header.voters.ids.size() <= former.ids.size() + 1);
+    MERIDIAN_CHECK(own_.committed >= former.since);
+    MERIDIAN_CHECK(header.voters.Has(own_.id) || !former.Has(own_.id));
   } else if (header.heir = memory_.Heir(now_, own_); header.heir != RegionId{}) {
     Note("hands over to " + settings_.NameOf(header.heir) +
          (settings_.is_unfit ? ", because of its disks" : ""));
@@ -119,7 +126,11 @@ void Step::Lead() {
   const bool is_awaited = memory_.Leads(own_) && memory_.awaited >= header.at.index;
   if (own_.last.heir == RegionId{} && (is_news || is_awaited || (result_.is_beat && has_listener)))
     Write(std::move(header));
+  const std::uint64_t floor = own_.floor;
   Trim(memory_.TrimBound(own_), memory_.TrimBoundInNeed(own_));
+  // Only committed entries are trimmed, except by two voters that are to survive a node.
+  MERIDIAN_CHECK(own_.floor == floor || own_.floor <= memory_.CommittedOf(own_) ||
+                 (!settings_.survives_region && own_.last.voters.ids.size() <= 2));
 }
 
 // The requests of this batch send their entries themselves, unless their outcome is lost. Those are

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/check.h"
 #include "homelog/step.h"
 
 namespace meridian::homelog {
@@ -11,6 +12,14 @@ namespace {
 // The empty place stands for the end here.
 bool IsBefore(const Bytes& place, const Bytes& until) {
   return until.empty() || place < until;
+}
+
+// The cursor has moved only over rows that the page has, and those are no older than the copy.
+void CheckTakenPage(const Append& append, const std::optional<Bytes>& cursor, const State& own) {
+  MERIDIAN_CHECK(cursor && append.page && append.page->copy == own.id);
+  MERIDIAN_CHECK(append.page->from <= *cursor);
+  MERIDIAN_CHECK(append.page->after.at.index >= own.last.at.index);
+  MERIDIAN_CHECK(own.complete_at >= append.page->after.at.index);
 }
 
 }  // namespace
@@ -35,7 +44,9 @@ void Step::Follow() {
   for (std::size_t place = 0; place < input_.messages.size(); ++place) {
     const Message& message = input_.messages[place];
     if (message.kind != Message::Kind::kAppend || message.from.promised != own_.promised) continue;
+    const std::optional<Bytes> cursor = own_.cursor;
     const bool keeps_page = is_aligned && TakePage(message.append);
+    if (own_.cursor != cursor) CheckTakenPage(message.append, cursor, own_);
     const bool keeps_entries = is_aligned && TakeEntries(message.append.entries);
     if (keeps_page || keeps_entries || (!is_aligned && &message == newest)) {
       result_.kept.push_back(place);
