@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "local/ordered/proposals.h"
 #include "node/standbys/copy_rows.h"
@@ -146,6 +147,9 @@ bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
   if (replica_.IsReadOnly()) return false;
   minter.Ensure(partition, local::TermKind::kPrimary);
   if (!minter.MayMint(partition)) return false;
+  // One loss needs one doubt, so none is written while a fellow may yet write its own.
+  MERIDIAN_CHECK(told || !waits);
+  MERIDIAN_CHECK(Abstains(home.id) && !replica_.Lacks(partition));
   const crdt::Dot dot = minter.Mint(partition);
   WriteDoubt(now, home, key, *held, dot);
   inquiry.doubt = dot;

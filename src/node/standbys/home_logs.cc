@@ -6,6 +6,7 @@
 
 #include "api/home_program.h"
 #include "api/request_rules.h"
+#include "base/check.h"
 #include "local/collection/cut_budget.h"
 #include "local/messages/view_messages.h"
 #include "local/ordered/proposals.h"
@@ -63,6 +64,20 @@ const topology::Placement* LoggedHomeNamed(const topology::Topology& topology,
                                            const std::string& name) {
   const auto found = std::ranges::find(topology.placements, name, &topology::Placement::name);
   return found != topology.placements.end() && found->HasLog() ? &*found : nullptr;
+}
+
+// The encoding of a log's rows allows longer keys than a disk does, and keys of other partitions.
+bool HasStorableRows(const topology::Ring& ring, crdt::PartitionKey home,
+                     const homelog::Append& append) {
+  const auto is_storable = [&](const homelog::Change& change) {
+    const crdt::RowKey key = KeyOfHomeRow(ring.topology(), home.placement, change.row);
+    return key.key.size() <= crdt::RowKey::kKeyBytesMax &&
+           ring.PartitionOfToken(key.placement, key.token()) == home;
+  };
+  return (!append.page || std::ranges::all_of(append.page->rows, is_storable)) &&
+         std::ranges::all_of(append.entries, [&](const homelog::Entry& entry) {
+           return std::ranges::all_of(entry.changes, is_storable);
+         });
 }
 
 homelog::Order::Kind KindOfOrder(api::HomeOrder order) {
@@ -224,6 +239,7 @@ void HomeLogs::Receive(Moment now, ProcessId from, const local::HomeLogMessage& 
   Result<homelog::Message> decoded =
       DecodeVersioned<homelog::Message>(kLogMessageVersion, message.body);
   if (!decoded || decoded->from.copy.region != message.from.region) return;
+  if (!HasStorableRows(ring_, home.partition, decoded->append)) return;
   home.ways[message.from.region] = {{message.from.number}, from, now.monotonic};
   home.member->Receive(now.monotonic, std::move(*decoded));
 }
@@ -273,6 +289,7 @@ std::shared_ptr<const homelog::Member> HomeLogs::MemberFor(Moment now, Placement
 }
 
 void HomeLogs::OnDecided(Moment now, PlacementId placement, Decided request) {
+  MERIDIAN_CHECK(request.effects && request.effects->logged);
   const homelog::Logged& logged = *request.effects->logged;
   const auto at = homes_.find(placement);
   const bool is_active = at != homes_.end() && at->second.is_active;
@@ -314,6 +331,7 @@ void HomeLogs::ReleaseHeld(Instant now, Home& home) {
     has_progressed && !is_stale ? due_.push_back(std::move(first.request))
                                 : FailHeld(first.request);
   }
+  MERIDIAN_CHECK(home.first_tries.empty());  // They point into the held requests.
 }
 
 bool HomeLogs::IsStandby(PlacementId placement) const {
@@ -331,6 +349,7 @@ void HomeLogs::BeginSteps(Moment now) {
   now_ = now.monotonic;
   for (auto& [id, home] : homes_) {
     if (!home.is_active || home.member->StepDue(now_) > now_) continue;
+    MERIDIAN_CHECK(home.step == 0);
     home.member->BeginStep(now_);
     home.step = host_.next_ticket();
     local::BatchOrder order{.ticket = {home.step},
@@ -364,6 +383,7 @@ bool HomeLogs::EndStep(Moment now, const local::BatchOutcome& outcome) {
       home.unable_until = now.monotonic + kUnableFor;
     return true;
   }
+  MERIDIAN_CHECK(outcome.effects->step != nullptr);
   const homelog::StepResult& result = *outcome.effects->step;
   home.member->EndStep(now.monotonic, result);
   for (const std::string& event : result.events) {
