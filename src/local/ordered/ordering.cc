@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::local {
 namespace {
 
@@ -10,6 +12,8 @@ constexpr Duration kBetweenLooksAtVotes = std::chrono::milliseconds(500);
 constexpr Duration kNoticePatience = std::chrono::milliseconds(300);
 constexpr Duration kRecoveryPatience = std::chrono::seconds(5);
 constexpr std::size_t kPendingOrdersMax = 16384;
+// Rounds are counted one by one. A peer's that is beyond this could not be outbid for long.
+constexpr std::uint64_t kBallotRoundMax = std::uint64_t{1} << 62;
 
 }  // namespace
 
@@ -33,6 +37,7 @@ crdt::PartitionKey Ordering::PartitionOf(const BatchOrder& order) const {
 }
 
 void Ordering::Run(Moment now, BatchOrder order) {
+  MERIDIAN_CHECK(!order.keys.empty());
   const crdt::PartitionKey partition = PartitionOf(order);
   std::optional<BatchOutcome> refusal;
   if (!MayPropose(replica_, partition)) {
@@ -84,6 +89,7 @@ void Ordering::OnCall(Moment now, ProcessId from, const OrderCall& call) {
 
 void Ordering::OnCall(Moment now, ProcessId from, VoteCall call) {
   using Kind = VoteCall::Kind;
+  if (std::max(call.ballot, call.vote.promised).round > kBallotRoundMax) return;
   const auto active = active_.find(call.partition);
   Sequencer* const own = active == active_.end() ? nullptr : active->second;
   switch (call.kind) {
@@ -119,6 +125,7 @@ void Ordering::AnswerAsVoter(Moment now, ProcessId from, VoteCall call) {
 }
 
 void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
+  if (call.promised.round > kBallotRoundMax) return;
   if (call.kind == BarrierCall::Kind::kConfirm || call.kind == BarrierCall::Kind::kPull) {
     if (const auto answer = voter_.Answer(now, call)) turn_.Send(from, Pack(*answer));
   } else if (const auto active = active_.find(call.partition); active != active_.end()) {
@@ -140,7 +147,10 @@ void Ordering::OnDecided(Decided notice) {
 std::optional<ReplicaReport> Ordering::ReportOn(Moment now, crdt::PartitionKey partition,
                                                 std::uint16_t slot) {
   if (!ring_.IsMine(partition) || !SequencerOf(partition).TakesReports()) return std::nullopt;
-  return voter_.ReportOn(now, partition, slot);
+  std::optional<ReplicaReport> report = voter_.ReportOn(now, partition, slot);
+  // A copy that lacks rows or promises vouches for nothing (rule 9).
+  MERIDIAN_CHECK(!report || (!replica_.Lacks(partition) && !slot_voter_.HasLostVotes(partition)));
+  return report;
 }
 
 bool Ordering::OnReceiptAck(const ReceiptAck& ack) {

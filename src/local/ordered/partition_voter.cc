@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "crdt/types/header.h"
 #include "local/ordered/proposals.h"
@@ -66,6 +67,13 @@ std::map<crdt::RowKey, crdt::SeenVector> MarksOfVote(const PartitionVote& vote) 
     if (!deleted.empty()) marks.emplace(update.key, std::move(deleted));
   }
   return marks;
+}
+
+// Whatever verdict is remembered, an offer gets a vote only from a start that it names, and only if
+// its batch has seen all that this copy holds of its slots.
+void CheckOffer(const OfferCheck& check, Actor self, const crdt::SeenVector& own_dots) {
+  MERIDIAN_CHECK(std::ranges::count(check.voters, self) != 0);
+  MERIDIAN_CHECK(check.seen.Covers(own_dots));
 }
 
 }  // namespace
@@ -173,14 +181,35 @@ void PartitionVoter::Rehearse(const VoteCall& call) {
 // A row that cannot be applied is damaged here, and the audit brings it.
 void PartitionVoter::Cast(Moment now, crdt::PartitionKey partition, Record& record,
                           PartitionVote vote) {
+  MERIDIAN_CHECK(vote.IsAfter(record.vote));
   if (!record.vote.IsCast()) slots_.EraseVotes(partition);
+  const PartitionLog& log = replica_.log();
+  const OpenVotes& open = replica_.open_votes();
+  const std::optional<crdt::Dot> name = record.vote.chain.name;
+  const std::uint64_t changes = log.changes();
+  bool is_kept = true;
   if (MustApply(partition, record, vote)) {
-    for (crdt::RowUpdate& row : WholeVote(partition, record).rows) replica_.Apply(std::move(row));
+    for (crdt::RowUpdate& row : WholeVote(partition, record).rows) {
+      const bool is_inside =
+          ring_.PartitionOfToken(row.key.placement, row.key.token()) == partition;
+      is_kept = replica_.Apply(std::move(row)) && is_inside && is_kept;
+    }
   }
+  // The vote that is replaced lives on as rows if it has won, and leaves no trace otherwise.
+  if (name && vote.chain.decided.Covers(*name)) {
+    MERIDIAN_CHECK(!is_kept || open.DotsOf(partition) == nullptr ||
+                   log.Seen(partition).Covers(record.dots));
+  } else {
+    MERIDIAN_CHECK(log.changes() == changes);
+  }
+  const bool is_cast_again = name && name == vote.chain.name;
+  const std::size_t older = is_cast_again ? open.CastBefore(now.monotonic).size() : 0;
   vote.promised = std::max(vote.promised, record.vote.promised);
   record.vote = std::move(vote);
   record.has_rows_on_disk = false;
   Index(now, partition, record);
+  // To the reads that wait for it, a vote that a takeover casts again is still the earlier one.
+  MERIDIAN_CHECK(!is_cast_again || open.CastBefore(now.monotonic).size() >= older);
 }
 
 void PartitionVoter::Index(Moment now, crdt::PartitionKey partition, Record& record) {
@@ -222,7 +251,10 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
     return answer;
   }
   if (!MayVote(call.partition)) return std::nullopt;
+  // A vote under another ballot than its call's would pass the promise by.
+  if (call.kind != Kind::kPrepare && call.vote.accepted != call.ballot) return std::nullopt;
   Record& record = records_.FindOrAdd(call.partition);
+  const OrderBallot promised = record.vote.promised;
   const bool declines = call.kind == Kind::kOffer && Declines(now, record, call);
   if (declines || call.ballot < record.vote.promised) {
     answer.kind = declines ? Kind::kDeclined : Kind::kRefuse;
@@ -238,10 +270,18 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
     answer.kind = Kind::kAccepted;
     // Otherwise it is a repeat, or its sequencer has written it and gone on.
     if (call.vote.IsAfter(record.vote)) {
+      if (call.kind == Kind::kOffer) {
+        CheckOffer(call.check, replica_.actor(),
+                   reports_.AllDotsFor(now.monotonic, call.partition, call.check.slots));
+      }
       Cast(now, call.partition, record, std::move(call.vote));
+      MERIDIAN_CHECK(record.vote.accepted >= promised);
       has_changed = true;
     }
   }
+  // A promise never falls, and is stored before it is told.
+  MERIDIAN_CHECK(record.vote.promised >= promised && record.vote.promised >= call.ballot);
+  MERIDIAN_CHECK(has_changed || record.vote.promised == promised);
   if (has_changed) Store(call.partition, record);
   return answer;
 }

@@ -66,9 +66,13 @@ MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const 
   change->replaces_all |= write.replaces_values;
   change->dot = dot ? *dot : replica.minter().MintOrdered(partition);
   change->stamp = write.stamp ? *write.stamp : clock.Next(now.wall, held.MaxStamp());
+  // A write without a stamp of its own outranks all that the row has (rule 7).
+  MERIDIAN_CHECK(write.stamp || change->stamp > held.MaxStamp() ||
+                 change->stamp.packed == UINT64_MAX);
   MintedRow minted{change->dot, {}};
   minted.row = crdt::Updated(held, *std::move(change));
   replica.minter().ShortenContext(now.wall, partition, minted.row);
+  MERIDIAN_CHECK(minted.row.context.Covers(held.context));  // Only whole rows travel (rule 1).
   return minted;
 }
 

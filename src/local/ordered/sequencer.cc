@@ -43,6 +43,28 @@ crdt::Context AboveFloor(const crdt::Context& decided, const crdt::SeenVector& f
   return above;
 }
 
+// A takeover hands on the name of every vote that has won, until all replicas have its rows.
+void CheckHandsOn(const crdt::Context& earlier, const crdt::Context& decided,
+                  const crdt::SeenVector& floor) {
+  for (const crdt::Dot& name : earlier.entries())
+    MERIDIAN_CHECK(decided.Covers(name) || floor.Contains(name));
+}
+
+// Without a barrier, an order runs only on the word of a second replica that has promised nothing
+// higher, and that holds nothing of the slot which this copy lacks.
+void CheckReport(const OrderTerms& terms, OrderBallot ballot, const crdt::SeenVector& seen) {
+  MERIDIAN_CHECK(terms.report.has_value());
+  MERIDIAN_CHECK(terms.report->promised <= ballot);
+  MERIDIAN_CHECK(seen.Covers(terms.report->dots));
+}
+
+// A forwarded command that has written, or whose first try may still come, cannot run again.
+void CheckReceipt(const OrderTerms& terms, const BatchOutcome& outcome, const Receipts& receipts) {
+  if (!terms.attempt || outcome.status == BatchStatus::kNotReady) return;
+  const bool may_run_again = outcome.dots.empty() && !terms.attempt->is_retry;
+  MERIDIAN_CHECK(may_run_again || receipts.Find(terms.attempt->command) != nullptr);
+}
+
 }  // namespace
 
 void SequencerContext::End(std::uint64_t id, BatchOutcome outcome) {
@@ -164,6 +186,7 @@ void Sequencer::Prepare(Moment now) {
   ++context_.takeovers;
   highest_round_ = std::max(highest_round_, context_.voter.Promised(partition_).round) + 1;
   ballot_.round = highest_round_;
+  MERIDIAN_CHECK(ballot_ > context_.voter.Promised(partition_));
   LogTakeover();
   number_ = 0;
   highest_ = {};
@@ -248,7 +271,12 @@ void Sequencer::CountVote(Moment now, NodeId from) {
     return name_ && leads_ ? Announce() : Write(now);
   }
   decided_ = AboveFloor(highest_.chain.decided, log().Floor(partition_));
+  CheckHandsOn(highest_.chain.decided, decided_, log().Floor(partition_));
+  std::vector<CommandId> answered;
+  answered.reserve(highest_.chain.receipts.size());
+  for (const Receipt& receipt : highest_.chain.receipts) answered.push_back(receipt.command);
   receipts_.TakeOver(now.monotonic, std::move(highest_.chain.receipts));
+  for (const CommandId command : answered) MERIDIAN_CHECK(receipts_.Find(command) != nullptr);
   // This node may have to apply its own last vote.
   if (context_.replica.open_votes().DotsOf(partition_) != nullptr) {
     context_.turn.prefetches().AllowBlocking();
@@ -313,6 +341,7 @@ void Sequencer::Run(Moment now) {
   BatchRun run(context_.replica, context_.turn, context_.clock);
   const bool may_propose = MayPropose(context_.replica, partition_);
   bool waits_to_mint = false;
+  std::uint64_t minted = 0;
   for (; closed_ != 0 && !run.IsFull(); --closed_, waiting_.pop_front()) {
     const auto at = context_.orders.find(waiting_.front());
     if (at == context_.orders.end() || EndIfWritten(at->first, at->second)) continue;
@@ -324,14 +353,21 @@ void Sequencer::Run(Moment now) {
     waits_to_mint =
         pending.order.may_write && !context_.replica.minter().MayMintOrdered(partition_);
     if (waits_to_mint) break;
+    if (phase_ == Phase::kReported && !quorums_.is_alone)
+      CheckReport(pending.order.terms, ballot_, log().Seen(partition_));
     const bool is_behind = !parked_.empty() && parked_.Holds(LaneOf(pending));
     std::optional<BatchOutcome> outcome = is_behind ? std::nullopt : RunOnce(now, run, pending);
     if (!outcome) {
       SetAside(now, id, pending);
       continue;
     }
+    CheckReceipt(pending.order.terms, *outcome, receipts_);
     if (!outcome->dots.empty()) {
       if (!first_dot_) first_dot_ = outcome->dots.front();
+      // The dots of a batch are of one actor, and leave no gap.
+      minted += outcome->dots.size();
+      MERIDIAN_CHECK(outcome->dots.back().actor == first_dot_->actor);
+      MERIDIAN_CHECK(outcome->dots.back().sequence + 1 == first_dot_->sequence + minted);
       pending.proposed.push_back(std::exchange(*outcome, {}));
     }
     batch_.push_back({id, *std::move(outcome)});
@@ -342,6 +378,7 @@ void Sequencer::Run(Moment now) {
     wake_at_ = now.monotonic + kMintAgain;
     return;
   }
+  MERIDIAN_CHECK(!context_.replica.Lacks(partition_));  // This is rule 9.
   ++context_.batches;
   EndRun(now, run.TakeRows());
 }
@@ -485,11 +522,23 @@ void Sequencer::OnDurable(Moment now, BatchId up_to) {
 
 // A takeover ends here too, as a batch without orders.
 void Sequencer::Answer() {
+  const bool has_no_round =
+      phase_ == Phase::kConfirming || phase_ == Phase::kReported || phase_ == Phase::kQueued;
+  // Nothing is answered before a majority has confirmed the ballot, or has voted.
+  MERIDIAN_CHECK(has_no_round || phase_ == Phase::kValidating || phase_ == Phase::kReconfirming ||
+                 phase_ == Phase::kVoting || phase_ == Phase::kWriting);
   if (!batch_.empty()) times_outbid_ = 0;
   for (Ran& ran : batch_) {
     const auto at = context_.orders.find(ran.id);
     if (at == context_.orders.end()) continue;
     std::vector<BatchOutcome>& proposed = at->second.proposed;
+    // A write is answered only after a vote or a write round.
+    MERIDIAN_CHECK(proposed.empty() || phase_ == Phase::kVoting || phase_ == Phase::kWriting);
+    // A change since the ballot was confirmed may be a part of a later sequencer's batch.
+    if (has_no_round && !quorums_.is_alone && !at->second.order.spans_partition) {
+      const std::uint16_t slot = SlotOfToken({LaneOf(at->second)});
+      MERIDIAN_CHECK(log().slots().ChangedInRegionAt(slot) <= confirmed_at_);
+    }
     context_.End(ran.id, std::move(proposed.empty() ? ran.outcome : proposed.back()));
   }
   batch_.clear();

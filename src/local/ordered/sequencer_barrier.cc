@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "local/ordered/sequencer.h"
 
 namespace meridian::local {
@@ -95,6 +96,14 @@ void Sequencer::Confirm(Moment now, Phase phase) {
     call.scope.slots = SlotsOfBarrier();
     if (call.scope.slots.empty()) call.digest = {log().Digest(partition_)};
   }
+  // An order that waits for the disk may join the batch, so the barrier is about its slot too.
+  if (phase == Phase::kConfirming && !call.scope.slots.empty()) {
+    parked_.VisitLanes([&](std::uint64_t lane) {
+      MERIDIAN_CHECK(std::ranges::binary_search(call.scope.slots, SlotOfToken({lane})));
+    });
+  }
+  // The first barrier of a ballot brings the rows of all slots.
+  MERIDIAN_CHECK(has_caught_up_ || call.scope.slots.empty());
   Bytes message = PackFor(voters, self(), call);
   round_.Begin(now.monotonic, voters, std::move(message),
                compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew,
@@ -108,8 +117,15 @@ void Sequencer::OnBarrierAnswer(Moment now, NodeId from, BarrierCall call) {
                           phase_ == Phase::kValidating || phase_ == Phase::kReconfirming;
   if (!is_awaited) return;
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
-  if (call.kind == BarrierCall::Kind::kConfirmed) return OnConfirmed(now, from, call);
-  if (wanted_.contains(from)) OnPulled(now, from, std::move(call));
+  if (call.kind != BarrierCall::Kind::kConfirmed) {
+    if (wanted_.contains(from)) OnPulled(now, from, std::move(call));
+    return;
+  }
+  const bool had_caught_up = has_caught_up_;
+  OnConfirmed(now, from, call);
+  // No ballot begins its work on the word of a voter that knows a later one, or hides a write.
+  if (has_caught_up_ && !had_caught_up)
+    MERIDIAN_CHECK(call.promised <= call.ballot && !call.scope.has_earlier_vote);
 }
 
 void Sequencer::OnConfirmed(Moment now, NodeId from, const BarrierCall& call) {

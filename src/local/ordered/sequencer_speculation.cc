@@ -10,6 +10,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "local/ordered/sequencer.h"
 
 namespace meridian::local {
@@ -18,6 +19,12 @@ namespace {
 constexpr Duration kSpeculationPause = std::chrono::seconds(1);
 // An offer holds the whole seen vector, which grows with every start of a node. A barrier does not.
 constexpr std::size_t kOfferedActorsMax = 64;
+
+bool HasOpenVote(const Replica& replica, crdt::PartitionKey partition,
+                 const std::optional<crdt::Dot>& name) {
+  const crdt::SeenVector* const dots = replica.open_votes().DotsOf(partition);
+  return name && dots != nullptr && dots->Contains(*name);
+}
 
 }  // namespace
 
@@ -48,8 +55,16 @@ void Sequencer::Offer(Moment now, VoteCall call) {
     if (node == self() || incarnation == 0) continue;
     call.check.voters.push_back(Actor::Of(context_.ring.self().region, node, incarnation));
   }
+  // The voters check the slots that the batch has only read, too.
+  for (const Ran& ran : batch_) {
+    const Token token = context_.orders.at(ran.id).order.keys.front().token();
+    MERIDIAN_CHECK(std::ranges::binary_search(call.check.slots, SlotOfToken(token)));
+  }
   context_.voter.NoteOwnOffer(call);
+  const bool had_voted = HasOpenVote(context_.replica, partition_, name_);
   AskVoters(now, Phase::kOffering, std::move(call));
+  // A takeover could revive this node's vote, although no peer has passed the offer.
+  MERIDIAN_CHECK(had_voted || !HasOpenVote(context_.replica, partition_, name_));
 }
 
 void Sequencer::OnOfferPassed(Moment now) {
@@ -89,12 +104,18 @@ void Sequencer::OnValidated(Moment now) {
 }
 
 void Sequencer::DiscardRun() {
+  // Dots are minted again only if this node has neither voted for them nor written them.
+  MERIDIAN_CHECK(phase_ == Phase::kOffering || phase_ == Phase::kValidating);
   ++context_.second_runs;
   if (first_dot_) context_.replica.minter().RewindOrdered(partition_, *first_dot_);
   for (const CommandId command : new_receipts_) receipts_.Withdraw(command);
   for (const Ran& ran : batch_) {
     const auto at = context_.orders.find(ran.id);
-    if (at != context_.orders.end()) at->second.proposed.clear();
+    if (at == context_.orders.end() || at->second.proposed.empty()) continue;
+    at->second.proposed.clear();
+    // Its second run must not be answered from the receipt of the first.
+    const std::optional<Attempt>& attempt = at->second.order.terms.attempt;
+    MERIDIAN_CHECK(!attempt || receipts_.Find(attempt->command) == nullptr);
   }
   PutBatchBack();
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "base/check.h"
+
 namespace meridian::local {
 namespace {
 
@@ -66,6 +68,7 @@ bool VoterRound::HasQuickMajority(const Majorities& quorum) const {
 }
 
 bool VoterRound::RecordDecline(NodeId from) {
+  MERIDIAN_CHECK(!quorum_.IsMet());
   declined_.insert(from);
   return declined_.size() == peers_asked_;
 }
