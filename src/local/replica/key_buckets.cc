@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/check.h"
+
 namespace meridian::local {
 
 std::optional<TokenSpan> KeyBuckets::NextSpan(Token from) const {
@@ -95,6 +97,7 @@ void KeyBuckets::Set(TokenSpan span, const std::optional<KeyFigures>& figures, b
 }
 
 void KeyBuckets::Halve() {
+  MERIDIAN_CHECK(size() > 1);
   for (const std::size_t most = buckets_.size() / 2; buckets_.size() > most;) {
     mask_ = mask_ << 1 | 1;
     std::size_t kept = 0;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "crdt/kind_traits.h"
 #include "local/replica/counter_sums.h"
@@ -245,6 +246,7 @@ const MemberIndex* KeySummaries::CurrentIndexOf(const Bytes& collection) {
 
 std::optional<Bytes> KeySummaries::EntryAt(const Bytes& collection, std::uint64_t rank) {
   const Kept& kept = kept_.at(collection);
+  MERIDIAN_CHECK(kept.index.has_value());
   const MemberIndex::Place place = kept.index->Locate(rank);
   types::Tally bucket(kept.tally.view(), KindOfCollection(collection));
   std::optional<Bytes> entry;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "base/fail_stop.h"
 
 namespace meridian::local {
@@ -14,7 +15,9 @@ constexpr std::uint64_t kClosedAfter = 900;
 }  // namespace
 
 void Minter::Begin(Moment now, std::uint32_t known, std::uint64_t chance) {
+  const std::uint32_t drawn = latest();
   const std::uint32_t first = incarnations_.Begin(now.monotonic, known, chance);
+  MERIDIAN_CHECK(first > drawn && first > known);  // Each start is a new actor (rule 2).
   start_ = {Actor::Of(ring_.self().region, {ring_.self().number}, first), turn_.Open()};
   begun_s_ = IncarnationAt(now.wall);
   closed_below_.clear();
@@ -58,7 +61,9 @@ crdt::Dot Minter::MintIn(Term& term) {
 
 void Minter::RewindOrdered(crdt::PartitionKey key, const crdt::Dot& first) {
   std::optional<Term>& term = terms_[key].ordered;
-  if (term && term->actor == first.actor) term->minted = first.sequence - 1;
+  if (!term || term->actor != first.actor) return;
+  MERIDIAN_CHECK(first.sequence != 0 && first.sequence <= term->minted);
+  term->minted = first.sequence - 1;
 }
 
 void Minter::Renew(crdt::PartitionKey key) {

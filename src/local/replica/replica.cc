@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
 #include "local/replica/log_keys.h"
@@ -40,6 +41,14 @@ crdt::Row Mended(const crdt::Row& stored, const crdt::Row& given) {
 std::size_t ConcurrentIn(const crdt::Row& row) {
   return row.versions.size() -
          static_cast<std::size_t>(std::ranges::count_if(row.versions, &crdt::Version::is_header));
+}
+
+// A stored row forgets nothing (rule 1), and gains only versions that were not seen before (rule
+// 4).
+void CheckJoin(const crdt::Row& stored, const crdt::Row& joined, std::size_t new_dots) {
+  MERIDIAN_CHECK(joined.context.Covers(stored.context));
+  const auto is_gained = [&](const crdt::Version& version) { return !stored.Has(version.dot); };
+  MERIDIAN_CHECK(std::cmp_less_equal(std::ranges::count_if(joined.versions, is_gained), new_dots));
 }
 
 }  // namespace
@@ -190,6 +199,9 @@ void Replica::Erase(Bytes storage_key) {
 }
 
 void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row after) {
+  // The context stays, because it keeps late copies of the hidden versions out.
+  MERIDIAN_CHECK(after.context == before.context);
+  MERIDIAN_CHECK(after.versions.size() <= before.versions.size());
   const Token token = OrStop(crdt::ParseStorageKey(storage_key)).token();
   const PlacementId placement{ReadBigEndian<std::uint16_t>(storage_key)};
   const crdt::PartitionKey key = ring_.PartitionOfToken(placement, token);
@@ -210,10 +222,16 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
   const crdt::PartitionKey key = ring_.PartitionOfToken(update.key.placement, token);
   const std::uint64_t hash = crdt::RowHash(update.key, token);
   DropOverwritten(update, stored, key, storage_key);
+  const std::uint64_t changes = log_.changes();
   const bool recorded = RecordAll(key, update, storage_key);
+  // Only the dots of versions and lists are marked (rule 3), and no version is refused (rule 6).
+  MERIDIAN_CHECK(log_.changes() - changes <= update.row.versions.size() + update.listed.size());
+  for (const crdt::Version& version : update.row.versions)
+    MERIDIAN_CHECK(log_.HasSeen(key, version.dot));
   // A row that was collected here leaves no trace when it arrives late, not even its context.
   const bool collected = stored.context.empty() && update.row.versions.empty() && !recorded;
   crdt::Row joined = crdt::Join(stored, std::move(update.row));
+  CheckJoin(stored, joined, recorded_.size());
   const bool changed = joined != stored && !collected;
   NoteOverwritten(key, stored, joined);
   if (changed) {
