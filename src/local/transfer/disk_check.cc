@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/fail_stop.h"
 
 namespace meridian::local {
@@ -52,6 +53,8 @@ void DiskCheck::Start(Moment now) {
 // it was sent since, and this disk would seem to be an old one.
 void DiskCheck::FollowView(Moment) {
   const std::vector<NodeId>& nodes = ring_.Nodes();
+  const auto has_answered = [](const auto& peer) { return peer.second.answered; };
+  const auto answers = std::ranges::count_if(peers_, has_answered);
   std::erase_if(peers_, [&](const auto& peer) {
     return !peer.second.answered && std::ranges::find(nodes, peer.first) == nodes.end();
   });
@@ -61,6 +64,7 @@ void DiskCheck::FollowView(Moment) {
     peer.is_new = peer.came_later = true;
     peers_.emplace(node, peer);
   }
+  MERIDIAN_CHECK(std::ranges::count_if(peers_, has_answered) == answers);
 }
 
 void DiskCheck::Ask(NodeId peer) {
@@ -148,6 +152,7 @@ void DiskCheck::LookAtOwnDots() {
 
 // An empty disk is known to lack its rows, so only a collision makes that node begin again.
 void DiskCheck::OnUsed(std::uint32_t incarnation, bool may_be_own) {
+  MERIDIAN_CHECK(begun_);
   if (may_be_own && incarnation >= first_ && incarnation <= replica_.minter().latest()) return;
   const bool shows_old_disk = has_mark() && !fills_ && incarnation > stored_incarnation_;
   if (!shows_old_disk && incarnation < replica_.actor().incarnation()) return;

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "base/check.h"
 #include "local/replica/partition_range.h"
 
 namespace meridian::local {
@@ -49,7 +50,10 @@ std::uint64_t FillPass::Take(Replica& replica, FillRows& answer, std::optional<P
     TakePage(replica, *range, *answer.page);
   }
   floor_.Merge(answer.trimmed);
-  if (!answer.more && pages_came_) replica.log().TakeTrimmed(key_, BelowFloor());
+  if (answer.more || !pages_came_) return bytes;
+  // Trimmed dots count as seen only once pages have hidden what they replaced, in all rows.
+  MERIDIAN_CHECK(passed_ != nullptr && after_.empty());
+  replica.log().TakeTrimmed(key_, BelowFloor());
   return bytes;
 }
 

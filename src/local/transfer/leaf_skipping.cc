@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "local/replica/log_keys.h"
 #include "local/replica/partition_range.h"
@@ -87,7 +88,10 @@ LeafSet LeafSkipper::Skippable(const Replica& replica, const FillRequest& ask) {
   const LeafSet equal = LeavesWithSums(replica, ask.key, ask.stream.leaves);
   if (WithoutEmptyRuns(equal, stored).none()) return {};
   ReadLog(replica, ask);
-  return WithoutEmptyRuns(equal & ~logged_, stored);
+  const LeafSet skipped = WithoutEmptyRuns(equal & ~logged_, stored);
+  // A skipped leaf has the asker's sum, and no log entry that the asker lacks.
+  MERIDIAN_CHECK((skipped & ~equal).none() && (skipped & logged_).none());
+  return skipped;
 }
 
 void LeafSkipper::ReadLog(const Replica& replica, const FillRequest& ask) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
 
@@ -113,6 +114,8 @@ std::uint64_t PageRange::Apply(std::vector<crdt::RowUpdate>& rows) {
 void PageRange::HideUnshown() {
   if (!answer_.page->is_whole) return;
   for (Unshown& row : unshown_) {
+    // Absence means deletion only for what the page's sender had seen (rule 5).
+    for (const crdt::Dot& dot : row.dots) MERIDIAN_CHECK(answer_.page->seen.Contains(dot));
     const crdt::Row before = row.stored ? *std::move(row.stored) : replica_.Peek(row.key);
     crdt::Row after = before;
     const auto is_unshown = [&](const crdt::Version& version) {

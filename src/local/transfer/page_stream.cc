@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::local {
 namespace {
 
@@ -99,6 +101,7 @@ std::optional<std::size_t> PageStream::TakeNext(Instant now, FillWindow& window)
     if (auto scanned = pass_.Scan(replica_, answer)) range.emplace(*std::move(scanned));
   };
   if (!gate_.Try(replica_.turn(), scan)) return std::nullopt;
+  MERIDIAN_CHECK(range.has_value() == answer.page.has_value());
   const std::size_t bytes = ApproximateBytesOf(answer);
   if (!granted_.empty()) {
     if (granted_.front().is_first_try) window.OnAnswer(now, granted_.front().request, bytes);

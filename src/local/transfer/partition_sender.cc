@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "local/repair/page_choice.h"
 #include "local/transfer/page_stream.h"
 
@@ -118,6 +119,12 @@ void PartitionSender::Answer(ProcessId asker, Cursor& cursor) {
 }
 
 void PartitionSender::Send(ProcessId asker, Cursor& cursor, FillRows answer) {
+  const FillRequest& ask = cursor.ask.value();
+  // A copy that is being filled vouches for nothing (rule 9).
+  MERIDIAN_CHECK(!replica_.log().IsIncomplete(ask.key) || (!answer.sound && !cursor.gateway));
+  // Each page moves the cursor on, and skips only leaves whose sums the asker has sent.
+  MERIDIAN_CHECK(!answer.page || answer.page->to.empty() || answer.page->to > ask.after);
+  MERIDIAN_CHECK(answer.streamed.skipped.empty() || !ask.stream.leaves.empty());
   rows_sent_ += answer.rows.size();
   if (answer.page && !answer.page->to.empty()) {
     cursor.ask->after = answer.page->to;
