@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "local/hints/stand_ins.h"
 
@@ -187,6 +188,12 @@ bool HintedHandoff::DropHeld(PageMap::iterator at) {
   std::erase_if(page.left, [&](const HintStore::Stored& hint) {
     for (const topology::PreferenceList* list : lists) {
       if (!is_held(list, hint.hint.needed)) return false;
+    }
+    // A hint has counted toward W, so it stays until a quorum holds it (rule 8).
+    for (const topology::PreferenceList* list : lists) {
+      MERIDIAN_CHECK(page.holders.size() >=
+                     std::min<std::size_t>(hint.hint.needed, list->primaries));
+      MERIDIAN_CHECK(2 * page.holders.size() >= list->primaries);
     }
     hints_.Drop(hint);  // one that has changed goes with a later page
     return true;
