@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "crdt/element.h"
 #include "crdt/types/header.h"
@@ -118,6 +119,8 @@ RowCollector::Fate RowCollector::FateOf(crdt::PartitionKey key, const crdt::Row&
 
 void RowCollector::Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row) {
   for (const crdt::Version& version : row.versions) {
+    // Only tombstones go, and only those that every replica holds (rule 5).
+    MERIDIAN_CHECK(!IsLive(version) && replica_.log().Cut(key).Contains(version.dot));
     turn_.Erase(Column::kLog, LogKey(key, version.dot));
   }
   figures_.tombstones += row.versions.size();
@@ -226,6 +229,9 @@ bool RowCollector::HideVersion(crdt::PartitionKey key, const Bytes& storage_key,
   const bool would_hide = winner == nullptr && IsLww(replica_.ring().topology(), storage_key);
   const bool may_get_timers = MayGetTimers(replica_.ring(), storage_key);
   if (would_hide && !HasAllLosers(key, *row.Find(dot), may_get_timers)) return false;
+  // A winner goes only after a line has brought all that lost against it, which would else show.
+  MERIDIAN_CHECK(!would_hide || replica_.log().SettledOf(key).seen.Contains(dot));
+  MERIDIAN_CHECK(replica_.log().Cut(key).Contains(dot));
   const crdt::Row before = row;
   std::erase_if(row.versions, [&](const crdt::Version& version) { return version.dot == dot; });
   replica_.trees().NoteErased(key, storage_key, *before.Find(dot));
