@@ -2,6 +2,7 @@
 
 #include <type_traits>
 
+#include "base/check.h"
 #include "base/overloaded.h"
 
 namespace meridian::node {
@@ -51,7 +52,10 @@ bool MayAnswer(Instant now, const local::RingMessage& message, local::Replica& r
   }
   // Whoever gains a partition takes this answer as proof that it has all acknowledged writes.
   if (const auto* const ask = std::get_if<local::RootDigestRequest>(&message)) {
-    return votes.Admits(gate, ask->key, TokenRange::All());
+    const bool is_admitted = votes.Admits(gate, ask->key, TokenRange::All());
+    // Only a request that has waited can pass an open vote, which is then a later one.
+    MERIDIAN_CHECK(!is_admitted || gate.id() != 0 || votes.DotsOf(ask->key) == nullptr);
+    return is_admitted;
   }
   return !std::holds_alternative<local::FeedOrder>(message) ||
          votes.AdmitsAll(gate, now - kReportPatience);

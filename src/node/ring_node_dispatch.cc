@@ -1,5 +1,6 @@
 // Which part of a node takes which message of a peer.
 
+#include "base/check.h"
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
 #include "node/message_reads.h"
@@ -7,6 +8,20 @@
 #include "node/standbys/home_logs.h"
 
 namespace meridian::node {
+namespace {
+
+// Whether the message asks for a replica's part in a read or a vote, or is that part.
+bool MakesQuorum(const local::RingMessage& message) {
+  return std::holds_alternative<local::ReadRow>(message) ||
+         std::holds_alternative<local::RowRead>(message) ||
+         std::holds_alternative<local::RowDigest>(message) ||
+         std::holds_alternative<local::ReadRange>(message) ||
+         std::holds_alternative<local::RangeRead>(message) ||
+         std::holds_alternative<local::VoteCall>(message) ||
+         std::holds_alternative<local::BarrierCall>(message);
+}
+
+}  // namespace
 
 // A gateway reads for another region, which merges the row with its own.
 bool RingNode::MayShow(ProcessId reader, PlacementId placement) const {
@@ -270,6 +285,9 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
   const NodeId node{from.number};
   // Before it has begun, this node refuses reads and abstains anyway.
   if (begun_ && needs.checked_disk && from.role == Role::kNode && disk_check_.Awaits(node)) return;
+  // No quorum is made with a peer that has yet to say what it remembers of this disk.
+  MERIDIAN_CHECK(!MakesQuorum(message) || !begun_ || from.role != Role::kNode ||
+                 !disk_check_.Awaits(node));
   std::visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
                         ForAudit(now, from), ForMoves(now, from), ForCollection(now, from),
                         ForViews(now, from)},

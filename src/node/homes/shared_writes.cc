@@ -6,6 +6,7 @@
 #include "api/home_program.h"
 #include "api/perhaps_done.h"
 #include "api/request_rules.h"
+#include "base/check.h"
 
 namespace meridian::node {
 namespace {
@@ -79,6 +80,7 @@ std::vector<SharedWrites::Group> SharedWrites::TakeDue(Instant now) {
 
 void SharedWrites::OnEnded(NamespaceId space) {
   Database& database = databases_.at(space);
+  MERIDIAN_CHECK(database.under_way != 0);
   if (--database.under_way != 0) return;
   if (database.waiting.empty()) {
     databases_.erase(space);
@@ -95,10 +97,14 @@ std::size_t SharedWrites::waiting() const {
 
 // All replies together fit into the least room, so no connection gets more than it has reserved.
 api::Transact JoinSteps(const std::vector<ClientStep>& members) {
+  MERIDIAN_CHECK(!members.empty());
   api::Transact joined = members[0].step;
   if (members.size() == 1) return joined;
   auto program = std::make_shared<api::Program>(*joined.commands);
   for (std::size_t i = 1; i < members.size(); ++i) {
+    // A member gets the rights of the first, so it must have them itself.
+    MERIDIAN_CHECK(members[i].step.commands->may_use_all == program->may_use_all);
+    MERIDIAN_CHECK(members[i].step.writes == joined.writes);
     const std::vector<api::Unit>& units = members[i].step.commands->units;
     program->units.insert(program->units.end(), units.begin(), units.end());
     joined.room = std::min(joined.room, members[i].step.room);
