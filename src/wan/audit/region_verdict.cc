@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::wan {
 namespace {
 
@@ -37,6 +39,7 @@ void Add(const Finding& finding, const Copy& wrong, RegionFinding& region) {
 }  // namespace
 
 RowVerdict JudgeRegions(const std::vector<Copy>& first, const std::vector<Copy>& second) {
+  MERIDIAN_CHECK(!first.empty() && !second.empty());
   if (MendsItself(first) || MendsItself(second)) return {true, {}};
   const std::vector<Copy> all = Together(first, second);
   const std::vector<Copy>* const sides[] = {&first, &second};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/check.h"
 #include "local/messages/collection_messages.h"
 
 namespace meridian::wan {
@@ -48,6 +49,8 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
       std::min<Duration::rep>(news.p99.count(), std::numeric_limits<std::uint32_t>::max()));
   for (const ProcessId each : StandingOrders(now)) report.gateways.push_back(each.number);
   AddPartitions(report);
+  // A gateway counts the reported dots toward quorums (rule 9).
+  for (const auto& partition : report.partitions) MERIDIAN_CHECK(!log.IsIncomplete(partition.key));
   turn_.Send(gateway, local::Pack(report), turn_.Barrier());
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "base/command_limits.h"
 
 namespace meridian::wan {
@@ -36,6 +37,7 @@ PieceGatherer::Outcome PieceGatherer::Take(Instant now, ProcessId from, const Ba
   batch.packed.append(piece.bytes, overlap);
   batch.next_question = {};
   if (batch.packed.size() < batch.size) return {};
+  MERIDIAN_CHECK(batch.packed.size() == batch.size && bytes_ >= batch.size);
   Result<WanMessage> whole = UnpackWanMessage(batch.packed);
   bytes_ -= batch.size;
   batches_.erase(at);

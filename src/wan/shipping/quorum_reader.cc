@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::wan {
 namespace {
 
@@ -42,6 +44,7 @@ void QuorumReader::AskSilent(Moment now, std::uint64_t id, const Pending& pendin
   const crdt::RowKey& key = pending.ask.key;
   const topology::PreferenceList* list =
       ring_.ListOf(ring_.PartitionOfToken(key.placement, key.token()));
+  MERIDIAN_CHECK(list != nullptr);  // A new view ends all reads.
   const Bytes body = local::Pack(local::ReadRow{
       id, key, false, local::RequestDeadline::Until(now.monotonic, pending.deadline)});
   for (const NodeId node : list->Primaries()) {
@@ -66,6 +69,7 @@ void QuorumReader::OnRowRead(NodeId from, local::RowRead read) {
 }
 
 QuorumReader::Reads::iterator QuorumReader::Forget(Reads::iterator read) {
+  MERIDIAN_CHECK(bytes_ >= read->second.bytes);
   bytes_ -= read->second.bytes;
   return reads_.erase(read);
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "base/command_limits.h"
 
 namespace meridian::wan {
@@ -75,6 +76,8 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
       pending.rows.push_back({place, pending.quorums.size() - 1, NewestOf(rows[place].row)});
     }
   }
+  // A row that is neither in a quorum nor left to its sender would be acknowledged unwritten.
+  MERIDIAN_CHECK(pending.rows.size() + pending.without_list.size() == rows.size());
   std::ranges::sort(pending.rows, {}, &RowPlace::place);
   for (const auto& [node, message] : messages) {
     const Bytes& body = pending.messages[node] = local::Pack(message);
@@ -131,7 +134,10 @@ QuorumWriter::Written QuorumWriter::Result(const Pending& pending) {
 QuorumWriter::Batches::iterator QuorumWriter::Forget(Batches::iterator batch) {
   ids_.erase(batch->second.ticket);
   for (const auto& [node, body] : batch->second.messages) bytes_ -= body.size();
-  return batches_.erase(batch);
+  const auto next = batches_.erase(batch);
+  MERIDIAN_CHECK(ids_.size() == batches_.size());
+  MERIDIAN_CHECK(!batches_.empty() || bytes_ == 0);
+  return next;
 }
 
 void QuorumWriter::Forget() {

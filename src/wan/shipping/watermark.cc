@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::wan {
 
 void Watermark::Update(const std::function<bool(crdt::PartitionKey)>& is_mine) {
@@ -10,7 +12,11 @@ void Watermark::Update(const std::function<bool(crdt::PartitionKey)>& is_mine) {
     return !std::ranges::binary_search(shared, mark.first) || !is_mine(mark.first);
   });
   for (const crdt::PartitionKey key : shared) {
-    if (is_mine(key)) Advance(key, marks_[key]);
+    if (!is_mine(key)) continue;
+    Mark& mark = marks_[key];
+    const std::optional<Instant> reached = mark.reached;
+    Advance(key, mark);
+    MERIDIAN_CHECK(mark.reached >= reached);  // Only a doubt takes it back.
   }
 }
 
