@@ -1,0 +1,116 @@
+// Messages that decode, but that no sound peer sends. Their receiver drops them and goes on.
+
+#include <gmock/gmock.h>
+
+#include "base/fail_stop.h"
+#include "homelog/messages.h"
+#include "support/standby_schedule.h"
+#include "support/three_replicas.h"
+#include "wan/messages/messages.h"
+
+namespace meridian::sim {
+namespace {
+
+using std::chrono::seconds;
+
+class MalformedVotesTest : public ThreeReplicas {
+ protected:
+  // Returns an offer of a_, as it has gone to a peer.
+  Message RealOffer() {
+    std::optional<Message> offer;
+    EXPECT_EQ(Say(a_, {"SET", "x", "older"}), "+OK\r\n");
+    s_.RunFor(seconds(2));
+    LoseIf([&](const Message& message) {
+      const auto call = UnpackIf<local::VoteCall>(message.body);
+      if (call && call->kind == local::VoteCall::Kind::kOffer) offer = message;
+      return false;
+    });
+    EXPECT_EQ(Say(a_, {"SET", "x", "old"}), "+OK\r\n");
+    LoseRows({});
+    s_.RunFor(seconds(1));
+    return offer.value();
+  }
+  // The receiver then has to take the partition over.
+  void ExpectDropped(Message message, const local::VoteCall& call) {
+    const ProcessId receiver = message.to;
+    message.body = local::Pack(call);
+    s_.cluster().at(receiver).Deliver(std::move(message));
+    s_.RunFor(seconds(1));
+    s_.Crash(a_);
+    s_.RunFor(seconds(10));
+    EXPECT_EQ(Say(receiver, {"APPEND", "x", "!"}), ":4\r\n");
+  }
+};
+
+TEST_F(MalformedVotesTest, ABallotThatCannotBeOutbidGetsNoPromise) {
+  const Message offer = RealOffer();
+  const local::VoteCall real = UnpackIf<local::VoteCall>(offer.body).value();
+  ExpectDropped(
+      offer, {local::VoteCall::Kind::kPrepare, real.partition, {UINT64_MAX, real.ballot.proposer}});
+}
+
+TEST_F(MalformedVotesTest, AVoteUnderAnotherBallotThanItsCallsIsNotCast) {
+  const Message offer = RealOffer();
+  local::VoteCall call = UnpackIf<local::VoteCall>(offer.body).value();
+  call.kind = local::VoteCall::Kind::kAccept;
+  call.vote.accepted.round += 100;
+  crdt::Row& row = call.vote.rows.at(0).row;
+  ++row.versions.at(0).dot.sequence;
+  row.versions.at(0).value = "never written";
+  row.context.Add(row.versions.at(0).dot);
+  ExpectDropped(offer, call);
+}
+
+// For a while, region 3 gets only altered appends. It takes none of them, and then catches up.
+void ExpectAppendsDropped(const std::function<void(homelog::Message&)>& alter) {
+  StandbySchedule h;
+  std::size_t altered = 0;
+  h.s.cluster().network().SetRewrite([&](const Message& message) {
+    auto carried = UnpackIf<wan::RegionHomeLog>(message.body);
+    if (!carried || message.to.region != RegionId{3}) return message.body;
+    auto said = OrStop(DecodeVersioned<homelog::Message>(1, carried->body));
+    if (said.append.entries.empty()) return message.body;
+    alter(said);
+    ++altered;
+    carried->body = EncodeVersioned(1, said);
+    return wan::Pack(*carried);
+  });
+  h.s.RunFor(seconds(1));
+  const homelog::Position before = h.StateOf(3).last.at;
+  EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "v"}), "OK");
+  h.s.RunFor(seconds(2));
+  EXPECT_GT(altered, 0U);
+  EXPECT_EQ(h.StateOf(3).last.at, before);
+  h.Keep<wan::RegionHomeLog>();
+  h.AwaitThat([&] { return h.StateOf(3).last.at > before; });
+  h.AwaitWhole();
+}
+
+TEST(MalformedAppendsTest, AKeyThatNoDiskCanStoreIsDropped) {
+  ExpectAppendsDropped([](homelog::Message& said) {
+    const Bytes name(crdt::RowKey::kKeyBytesMax, 'k');
+    said.append.entries.front().changes.push_back({{{}, name}, "v"});
+  });
+}
+
+TEST(MalformedAppendsTest, ARowOutsideTheHomesPartitionIsDropped) {
+  ExpectAppendsDropped([](homelog::Message& said) {
+    for (const char* key : {"one", "two", "three"})
+      said.append.entries.front().changes.push_back({{{1}, key}, "v"});
+  });
+}
+
+TEST(MalformedAppendsTest, AnEntryWithoutVotersIsDropped) {
+  ExpectAppendsDropped(
+      [](homelog::Message& said) { said.append.entries.front().header.voters.ids.clear(); });
+}
+
+TEST(MalformedAppendsTest, AnAppendInAnotherRegionsTermIsDropped) {
+  ExpectAppendsDropped([](homelog::Message& said) {
+    ++said.from.promised.round;
+    said.from.promised.home.region = {2};
+  });
+}
+
+}  // namespace
+}  // namespace meridian::sim
