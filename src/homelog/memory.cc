@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::homelog {
 namespace {
 
@@ -173,7 +175,11 @@ std::optional<Refusal> Memory::RefusalOf(Instant now, const State& own) const {
   if (AwaitsStandby(now, own)) {
     return Refusal{settings.self, self() + " was down, and first tries to hear its standby"};
   }
-  if (!NeedsLease(*this, own) || HasLease(*this, now, own)) return std::nullopt;
+  if (!NeedsLease(*this, own) || HasLease(*this, now, own)) {
+    // Two other voters could elect a home, so a majority must have heard this one just now.
+    MERIDIAN_CHECK(voters.ids.size() <= 2 || now - std::max(leased_at, echoed_at) < kLease);
+    return std::nullopt;
+  }
   const bool is_new = !Leads(own) || now - std::max(led_since, reign_began) < kGrace;
   return Refusal{is_new ? settings.self : RegionId{},
                  "no majority of its regions has confirmed " + self() + " as its home"};
