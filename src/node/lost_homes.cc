@@ -1,6 +1,7 @@
 #include "node/lost_homes.h"
 
 #include <algorithm>
+#include <string>
 
 #include "base/fail_stop.h"
 
@@ -55,20 +56,49 @@ void LostHomes::AddTo(local::LoadingDetails& details) const {
   details.lost = record_.databases;
 }
 
+bool LostHomes::Holds(const topology::Placement& home) const {
+  return home.IsHome() && ring_.IsMine({home.id, ring_.topology().PartitionOfHome(home.id)});
+}
+
+// The system never uses one of these ids twice.
+Bytes LostHomes::KeyOfHolding(const topology::Placement& home) const {
+  return std::to_string(home.id.value) + '/' + std::to_string(ring_.self().region.value) + '/' +
+         std::to_string(ring_.self().number);
+}
+
+bool LostHomes::IsOnRecord(const topology::Placement& home) const {
+  return gossip_->held_homes().records().contains(KeyOfHolding(home));
+}
+
+// The record waits for the disk, or a crash could leave a new node that takes itself for wiped.
+void LostHomes::Announce() {
+  if (announced_view_ == ring_.view() || stored_.is_blank || !ring_.IsKnown()) return;
+  const topology::Topology& topology = ring_.topology();
+  const bool is_on = topology.regions.size() > 1 && ring_.Supports(Capability::kClosingLostHomes);
+  for (const topology::Placement& home : topology.placements) {
+    if (!is_on || !Holds(home) || IsOnRecord(home)) continue;
+    if (!loaded_by_) loaded_by_ = turn_.Barrier();
+    if (turn_.durable() < *loaded_by_) return;
+    gossip_->Publish(local::AdminSet::kHeldHomes, KeyOfHolding(home), {});
+  }
+  announced_view_ = ring_.view();
+}
+
 // The copy of a home with a log gets a row that doubts it, so it need not be empty.
 bool LostHomes::IsLost(const topology::Placement& home, const IsEmpty& is_empty) const {
   const crdt::PartitionKey key{home.id, ring_.topology().PartitionOfHome(home.id)};
   const auto has_disk = [this](NodeId node) { return with_disks_.contains(node); };
-  return ring_.IsMine(key) && std::ranges::none_of(ring_.ListOf(key)->Primaries(), has_disk) &&
+  return std::ranges::none_of(ring_.ListOf(key)->Primaries(), has_disk) &&
          (home.HasLog() || is_empty(key));
 }
 
 void LostHomes::Settle(Instant now, Format format, const IsEmpty& is_empty) {
   if (!record_.is_blank || !Supports(format, Capability::kClosingLostHomes)) return;
   if (now < remembered_until_) OnEarlierWrite();
-  if (!record_.has_predecessor || !ring_.IsKnown()) return;
+  if (!ring_.IsKnown()) return;
   for (const topology::Placement& home : ring_.topology().placements) {
-    if (!home.IsHome() || !IsLost(home, is_empty)) continue;
+    const bool had_life = Holds(home) && (record_.has_predecessor || IsOnRecord(home));
+    if (!had_life || !IsLost(home, is_empty)) continue;
     bool is_news = false;
     for (const topology::Namespace& space : ring_.topology().namespaces) {
       if (space.placement == home.id && Add(space.id)) is_news = true;

@@ -1,21 +1,26 @@
 // Finds the homes whose copy in this region was lost with the disks of all its replicas.
 //
 //     this node has started on an empty disk, and is still loading
-//     and somebody remembers an earlier life of the region, so the system is not new
+//     and somebody remembers an earlier life of the region, or that this node has held the home
 //     and no other replica of the home has its disk
 //         the home's databases are lost here, durably, and the node's peers learn that too
 //
 // They stay closed until they get rows from a standby or a restore (standbys/awaited_databases.h).
+//
+// A replica of a home that has loaded tells all regions so, and their nodes store it
+// (local/admin/admin_gossip.h). A disk that has yet to load cannot be the one that said it.
 
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "base/turn.h"
+#include "local/admin/admin_gossip.h"
 #include "local/messages/loading_messages.h"
 #include "topology/ring.h"
 
@@ -30,6 +35,8 @@ class LostHomes {
   LostHomes(const topology::Ring& ring, Turn& turn, Log& log)
       : ring_(ring), turn_(turn), log_(log) {}
 
+  // Call this before Start. The gossip must outlive this object.
+  void UseRecordsOf(local::AdminGossip& gossip) { gossip_ = &gossip; }
   void Start(bool is_empty);
   // A process of this region remembers the node. A system that is only beginning may have been
   // set up twice, so this counts only if the system turns out to have a format already.
@@ -46,6 +53,8 @@ class LostHomes {
   void Settle(Instant now, Format format, const IsEmpty& is_empty);
   void EndLoading() { record_.is_blank = false; }
   void Store();
+  // Publishes which homes this node holds. Call this at the end of each turn, after Store.
+  void Announce();
 
   const std::vector<NamespaceId>& databases() const { return record_.databases; }
   // Returns true once after the peers have to be told something new.
@@ -65,15 +74,21 @@ class LostHomes {
   };
 
   bool Add(NamespaceId database);
+  bool Holds(const topology::Placement& home) const;
+  Bytes KeyOfHolding(const topology::Placement& home) const;
+  bool IsOnRecord(const topology::Placement& home) const;
   bool IsLost(const topology::Placement& home, const IsEmpty& is_empty) const;
 
   const topology::Ring& ring_;
   Turn& turn_;
   Log& log_;
+  local::AdminGossip* gossip_ = nullptr;
   Record record_;
   Record stored_;
   Instant remembered_until_{};
   std::set<NodeId> with_disks_;
+  std::optional<BatchId> loaded_by_;  // With this batch, the disk says that it has loaded.
+  std::optional<std::uint64_t> announced_view_;
   bool has_news_ = false;
 };
 

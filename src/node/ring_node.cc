@@ -51,6 +51,8 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
                disk_check_, signer, log),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
       log_(log) {
+  upgrade_.gossip().CarryRecordsOf(admin_log_.gossip());
+  loading_.lost_homes().UseRecordsOf(admin_log_.gossip());
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
     loser_sweeper_.OnRow(storage_key, row);
     type_sweeper_.OnCell(storage_key);
@@ -465,6 +467,7 @@ void RingNode::EndTurn() {
   if (bootstrap_.TakeFilled(now_)) log_.Write(Severity::kInfo, Summary(receiver_.Progress(now_)));
   for (std::string& detail : clients_.homes().logs().TakeFailovers())
     admin_log_.Note(now_, {"home failover", std::move(detail)});
+  loading_.lost_homes().Announce();
   admin_log_.Flush();
   const Turn::LazyWrites lazy(turn_);  // These follow from rows, and are as urgent as those.
   replica_.summaries().Flush();

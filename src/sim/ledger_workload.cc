@@ -68,6 +68,7 @@ void LedgerWorkload::Send(ProcessId node, const std::string& space, const RedisW
 }
 
 void LedgerWorkload::Write(ProcessId node) {
+  if (node.region == kept_to_home_) return DrawNumber(node);
   const auto note = [this, node, number = sent_](bool is_acknowledged) {
     if (!is_acknowledged) return;
     acknowledged_.push_back(number);

@@ -31,7 +31,11 @@ class LedgerWorkload {
   bool IsIdle() const;
   // From now on, the region has to show all writes that have been acknowledged so far.
   void MakeDue(RegionId region) { due_[region] = acknowledged_.size(); }
-  bool HasWrittenIn(RegionId region) const { return writers_.contains(region); }
+  // The region's clients then write to the home alone.
+  void KeepToHome(RegionId region) { kept_to_home_ = region; }
+  bool HasWrittenIn(RegionId region) const {
+    return region == kept_to_home_ || writers_.contains(region);
+  }
   // Reads every acknowledged key in every region. Call this at rest.
   void ReadAll();
 
@@ -55,6 +59,7 @@ class LedgerWorkload {
   std::vector<std::size_t> acknowledged_;  // These are the numbers of keys.
   std::map<RegionId, std::size_t> due_;    // So many of them are due.
   std::set<RegionId> writers_;
+  RegionId kept_to_home_{};
   std::set<Bytes> numbers_;
   std::size_t sent_ = 0;
   bool is_paused_ = false;

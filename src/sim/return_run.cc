@@ -60,6 +60,10 @@ class ReturnRun {
     faults_.Start();
     for (const ProcessId node : cluster_.nodes()) booted_at_[node] = cluster_.at(node).Now().wall;
     cluster_.StartAll();
+    if (seed % 3 == 0) {
+      workload_.KeepToHome({1});
+      done_ += "; r1 writes no merged data";
+    }
     workload_.Start();
     for (int i = 0; i < kReturnsOfARun && violations_.list().empty(); ++i) Strike(report.figures);
     faults_.Heal();

@@ -59,6 +59,7 @@ GatewayNode::GatewayNode(GatewayOptions options, Log& log)
                if (remote != remotes_.end()) remote->second.Ask(now, message);
              }),
       log_(log) {
+  formats_.CarryRecordsOf(admin_log_.gossip());
   FollowRegions();
 }
 

@@ -75,6 +75,49 @@ TEST(LostHomesTest, AGatewayRemembersARegionThatHasWrittenNothingElse) {
   h.ExpectClosed();
 }
 
+// No process keeps running, so only the disks of the other regions can tell.
+void LoseHomeThatWroteNothingElse(LostHome& h) {
+  h.AwaitThat([&] { return h.Say(h.In(2), {"SET", "invoice", "1000"}) == "OK"; });
+  h.s.RunFor(std::chrono::seconds(3));
+  for (std::uint16_t region = 1; region <= 3; ++region) h.Kill(region);
+  for (std::uint16_t region = 1; region <= 3; ++region) h.Revive(region, region == 1);
+  h.s.RunFor(std::chrono::seconds(10));
+}
+
+ClusterOptions NewSystemWithHome() {
+  ClusterOptions options;
+  options.topology = MakeTopology({.partition_bits = 4});
+  AddHome(options.topology, {1});
+  options.origin = Origin::kNew;
+  return options;
+}
+
+TEST(LostHomesTest, OtherRegionsRememberAHomeWhoseRegionHasWrittenNothingElse) {
+  LostHome h(NewSystemWithHome());
+  LoseHomeThatWroteNothingElse(h);
+  h.ExpectClosed();
+  h.GiveUp();
+  EXPECT_EQ(h.Say(h.In(2), {"INCR", "invoice"}), "1");
+}
+
+TEST(LostHomesTest, SoDoRegionsThatShareNoPlacementWithIt) {
+  ClusterOptions options = NewSystemWithHome();
+  for (topology::Placement& placement : options.topology.placements) {
+    if (!placement.IsHome()) placement.replicas.erase({1});
+  }
+  LostHome h(options);
+  LoseHomeThatWroteNothingElse(h);
+  h.ExpectClosed();
+}
+
+TEST(LostHomesTest, WithoutTheirRecordItWouldBeginEmpty) {
+  ClusterOptions options = NewSystemWithHome();
+  options.plant = Plant::kOpenLostHomes;
+  LostHome h(options);
+  LoseHomeThatWroteNothingElse(h);
+  EXPECT_EQ(h.Say(h.In(2), {"INCR", "invoice"}), "1");
+}
+
 TEST(LostHomesTest, ANodeThatIsReplacedLaterKeepsItClosed) {
   LostHome h(Survives::kUnset);
   h.WriteBothKinds();

@@ -19,8 +19,8 @@ RunReport RunWithReturns(std::uint64_t seed, Plant plant = Plant::kNothing) {
   return RunSeed(seed, options);
 }
 
-bool IsFoundByReturns(Plant plant, const std::string& words) {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+bool IsFoundByReturns(Plant plant, const std::string& words, std::uint64_t step = 1) {
+  for (std::uint64_t seed = step; seed <= 60 * step; seed += step) {
     for (const std::string& violation : RunWithReturns(seed, plant).violations) {
       if (violation.find(words) != std::string::npos) return true;
     }
@@ -39,7 +39,8 @@ TEST(ReturnSwarmTest, NothingIsStaleLostOrGivenTwice) {
     acknowledged += report.figures.acknowledged;
   }
   EXPECT_GT(acknowledged, 1000U);
-  for (const char* const strike : {"returns", "gets snapshots", "r1 is wiped", "the same clocks"}) {
+  for (const char* const strike :
+       {"returns", "gets snapshots", "r1 is wiped", "the same clocks", "writes no merged data"}) {
     EXPECT_THAT(drawn, testing::HasSubstr(strike));
   }
 }
@@ -54,6 +55,11 @@ TEST(PlantedBugsInReturnsTest, AnIncarnationThatIsUsedAgainIsFound) {
 
 TEST(PlantedBugsInReturnsTest, ALostHomeThatServesEmptyIsFound) {
   EXPECT_TRUE(IsFoundByReturns(Plant::kOpenLostHomes, "given twice: invoice"));
+}
+
+// In every third run, nothing but the record of who has held the home tells of its region.
+TEST(PlantedBugsInReturnsTest, ItIsFoundInARegionThatWritesNoMergedData) {
+  EXPECT_TRUE(IsFoundByReturns(Plant::kOpenLostHomes, "given twice: invoice", 3));
 }
 
 }  // namespace

@@ -12,6 +12,16 @@ constexpr std::size_t kBytesBetweenRegions = std::size_t{16} << 10;
 
 }  // namespace
 
+RecordSet& AdminGossip::Of(AdminSet set) {
+  if (set == AdminSet::kHeldHomes) return held_homes_;
+  return set == AdminSet::kEvents ? events_ : revocations_;
+}
+
+bool AdminGossip::Trusts(RegionId region) const {
+  return region == ring_.self().region ||
+         (ring_.topology().FindRegion(region) != nullptr && !ring_.topology().IsRemoved(region));
+}
+
 std::vector<ProcessId> AdminGossip::Peers(Role role) const {
   std::vector<ProcessId> peers;
   if (role == Role::kNode) {
@@ -44,15 +54,37 @@ void AdminGossip::Publish(AdminSet set, const Bytes& key, const Bytes& value) {
 }
 
 void AdminGossip::Greet(ProcessId peer) {
-  if (!IsOn() || revocations_.records().empty()) return;
-  turn_.Send(peer, Pack(AdminRecords{AdminSet::kRevocations, false,
-                                     revocations_.Differing({}, 0, kBytesInRegion)}));
+  if (!IsOn()) return;
+  for (const AdminSet set : {AdminSet::kRevocations, AdminSet::kHeldHomes}) {
+    if (Of(set).records().empty()) continue;
+    turn_.Send(peer, Pack(AdminRecords{set, false, Of(set).Differing({}, 0, kBytesInRegion)}));
+  }
+}
+
+StartRecords AdminGossip::StartRecordsFor(ProcessId peer) const {
+  if (!Trusts(peer.region)) return {};
+  return {{revocations_.records().begin(), revocations_.records().end()},
+          {held_homes_.records().begin(), held_homes_.records().end()}};
+}
+
+// The others of the region may learn the format from a view, so the news goes ahead of that.
+void AdminGossip::Learn(ProcessId from, const StartRecords& records) {
+  if (!Trusts(from.region)) return;
+  const auto learn = [this](AdminSet set, const std::vector<AdminRecord>& told) {
+    AdminRecords news{set, false, {}};
+    for (const auto& [key, value] : told) {
+      if (Of(set).Merge(key, value)) news.records.emplace_back(key, value);
+    }
+    if (!news.records.empty()) SendToAll(Pack(news));
+  };
+  learn(AdminSet::kRevocations, records.revocations);
+  learn(AdminSet::kHeldHomes, records.held_homes);
 }
 
 void AdminGossip::On(Moment, ProcessId from, const AdminDigests& digests) {
   for (const AdminSet set : kAdminSets) {
-    const Fixed64 theirs = set == AdminSet::kEvents ? digests.events : digests.revocations;
-    if (theirs != Of(set).digest()) turn_.Send(from, Pack(AdminPull{set, Of(set).buckets()}));
+    if (digests.Of(set) != Of(set).digest())
+      turn_.Send(from, Pack(AdminPull{set, Of(set).buckets()}));
   }
 }
 
@@ -67,7 +99,7 @@ void AdminGossip::On(Moment now, ProcessId from, const AdminPull& pull) {
 }
 
 void AdminGossip::On(Moment, ProcessId, const AdminRecords& received) {
-  if (received.set > AdminSet::kEvents) return;
+  if (received.set > kAdminSets.back()) return;
   AdminRecords news{received.set, true, {}};
   for (const auto& [key, value] : received.records) {
     const bool is_new = Of(received.set).Merge(key, value);
@@ -78,10 +110,7 @@ void AdminGossip::On(Moment, ProcessId, const AdminRecords& received) {
 
 bool AdminGossip::Take(Moment now, const Message& message) {
   const auto take = [&](const auto& decoded) {
-    const RegionId region = message.from.region;
-    const bool is_member =
-        ring_.topology().FindRegion(region) != nullptr && !ring_.topology().IsRemoved(region);
-    if (region == ring_.self().region || is_member) On(now, message.from, decoded);
+    if (Trusts(message.from.region)) On(now, message.from, decoded);
     return true;
   };
   if (const auto digests = UnpackIf<AdminDigests>(message.body)) return take(*digests);
@@ -94,7 +123,8 @@ bool AdminGossip::Take(Moment now, const Message& message) {
 void AdminGossip::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   next_round_ = now.monotonic + kRoundInterval;
-  const Bytes digests = Pack(AdminDigests{revocations_.digest(), events_.digest()});
+  const Bytes digests =
+      Pack(AdminDigests{revocations_.digest(), events_.digest(), {held_homes_.digest()}});
   if (IsGateway()) return SendToAll(digests);
   for (const Role role : {Role::kGateway, Role::kNode}) {
     const std::vector<ProcessId> peers = Peers(role);
@@ -103,7 +133,8 @@ void AdminGossip::Tick(Moment now) {
 }
 
 Instant AdminGossip::NextDeadline() const {
-  const bool is_empty = revocations_.records().empty() && events_.records().empty();
+  const bool is_empty =
+      revocations_.records().empty() && events_.records().empty() && held_homes_.records().empty();
   return is_empty || !IsOn() ? kNever : next_round_;
 }
 

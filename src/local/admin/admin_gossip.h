@@ -1,4 +1,5 @@
-// Spreads revoked tokens and the audit log to every node and gateway (docs/adr/0046-audit-log.md).
+// Spreads revoked tokens, the audit log, and which nodes have held a home, to every node and
+// gateway (docs/adr/0046-audit-log.md).
 //
 //     push           origin ──> its region;  gateway ──> its region and all other gateways
 //     anti-entropy   AdminDigests ──> AdminPull, if they differ ──> AdminRecords
@@ -24,8 +25,11 @@ class AdminGossip {
 
   // Adds a record that was made here, and pushes it.
   void Publish(AdminSet set, const Bytes& key, const Bytes& value);
-  // Sends the revocations to a process that is starting, so that it has them before it serves.
+  // Sends all but the events to a process that is starting, so that it has them before it serves.
   void Greet(ProcessId peer);
+  // These two carry the same records in a notice of the format (upgrade/format_gossip.h).
+  StartRecords StartRecordsFor(ProcessId peer) const;
+  void Learn(ProcessId from, const StartRecords& records);
 
   void On(Moment now, ProcessId from, const AdminDigests& digests);
   void On(Moment now, ProcessId from, const AdminPull& pull);
@@ -37,11 +41,13 @@ class AdminGossip {
   Instant NextDeadline() const;
 
   bool IsOn() const { return ring_.IsKnown(); }
-  RecordSet& Of(AdminSet set) { return set == AdminSet::kEvents ? events_ : revocations_; }
+  RecordSet& Of(AdminSet set);
   const RecordSet& events() const { return events_; }
   const RecordSet& revocations() const { return revocations_; }
+  const RecordSet& held_homes() const { return held_homes_; }
 
  private:
+  bool Trusts(RegionId region) const;
   bool IsGateway() const { return ring_.self().role == Role::kGateway; }
   // The processes of this role to which this one has a connection.
   std::vector<ProcessId> Peers(Role role) const;
@@ -52,6 +58,7 @@ class AdminGossip {
   Turn& turn_;
   RecordSet revocations_{"revoked", SIZE_MAX};
   RecordSet events_{"event", kEventsKept};
+  RecordSet held_homes_{"home_held", SIZE_MAX};
   Instant next_round_{};
   std::uint64_t draws_ = 0;
 };

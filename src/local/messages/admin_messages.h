@@ -14,11 +14,35 @@
 
 namespace meridian::local {
 
-// Revocations have a set of their own, so that they never wait behind events.
-enum class AdminSet : std::uint8_t { kRevocations, kEvents };
-inline constexpr std::array kAdminSets = {AdminSet::kRevocations, AdminSet::kEvents};
+// Revocations have a set of their own, so that they never wait behind events. The last set has
+// records from format 6 on (node/lost_homes.h).
+enum class AdminSet : std::uint8_t { kRevocations, kEvents, kHeldHomes };
+inline constexpr std::array kAdminSets = {AdminSet::kRevocations, AdminSet::kEvents,
+                                          AdminSet::kHeldHomes};
 
 using AdminRecord = std::pair<Bytes, Bytes>;  // It has a key and a value.
+
+// A process without stored state must have these records before it serves.
+struct StartRecords {
+  std::vector<AdminRecord> revocations{};
+  std::vector<AdminRecord> held_homes{};
+
+  bool empty() const { return revocations.empty() && held_homes.empty(); }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(revocations, held_homes);
+  }
+};
+
+struct TrailingDigest {
+  Fixed64 digest{};
+
+  bool empty() const { return digest == Fixed64{}; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(digest);
+  }
+};
 
 struct AdminDigests {
   static constexpr std::uint8_t kNumber = 129;
@@ -26,10 +50,16 @@ struct AdminDigests {
 
   Fixed64 revocations;
   Fixed64 events;
+  TrailingDigest held_homes{};
 
+  Fixed64 Of(AdminSet set) const {
+    if (set == AdminSet::kHeldHomes) return held_homes.digest;
+    return set == AdminSet::kEvents ? events : revocations;
+  }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(revocations, events);
+    codec::Trailing(archive, held_homes);
   }
 };
 

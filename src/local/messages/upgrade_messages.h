@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "base/format.h"
+#include "local/messages/admin_messages.h"
 #include "local/messages/message.h"
 
 namespace meridian::local {
@@ -22,6 +23,8 @@ struct FormatNotice {
   bool wants_answer = false;
   // The system has never merged Redis keys unasked. This is told only from format 6 on.
   bool is_new_system = false;
+  // From format 6 on, these come with the format, since nobody serves without knowing that.
+  StartRecords records{};
 
   // The flag shares the format's byte, which any release takes for a format that it lacks.
   template <class Archive>
@@ -29,6 +32,7 @@ struct FormatNotice {
     const auto own = static_cast<Format>(format + (is_new_system ? kNewSystem : 0U));
     Format both = own;
     archive(both, wants_answer);
+    codec::Trailing(archive, records);
     if (both == own) return;  // It is being written, or has its defaults.
     format = static_cast<Format>(both % kNewSystem);
     is_new_system = both >= kNewSystem;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/hash.h"
+#include "local/admin/admin_gossip.h"
 
 namespace meridian::local {
 namespace {
@@ -83,9 +84,16 @@ std::string FormatGossip::Objection() const {
          " runs format 2, which this release cannot run beside; " + std::string(kWaysOutOfFormat2);
 }
 
-void FormatGossip::Tell(ProcessId process, bool wants_answer) {
+FormatNotice FormatGossip::Notice(bool wants_answer) const {
   const bool is_new = Supports(known(), Capability::kMergeChoice) && is_new_system();
-  turn_.Send(process, Pack(FormatNotice{is_running() ? known() : kNoFormat, wants_answer, is_new}));
+  return {is_running() ? known() : kNoFormat, wants_answer, is_new};
+}
+
+void FormatGossip::Tell(ProcessId process, bool wants_answer) {
+  FormatNotice notice = Notice(wants_answer);
+  if (admin_ != nullptr && Supports(known(), Capability::kClosingLostHomes))
+    notice.records = admin_->StartRecordsFor(process);
+  turn_.Send(process, Pack(notice));
 }
 
 // The notice lifts the ceiling of a process that has one. Release 0.2 logs it as unknown.
@@ -95,7 +103,7 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
   Refused& refused = entry->second;
   if (now.monotonic < refused.next_notice) return;
   refused.next_notice = now.monotonic + kNoticeInterval;
-  Tell(from, false);
+  turn_.Send(from, Pack(Notice(false)));
   if (now.monotonic < refused.next_warning) return;
   refused.next_warning = now.monotonic + kWarningInterval;
   log_.Write(Severity::kWarning,
@@ -104,6 +112,7 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
 }
 
 void FormatGossip::OnNotice(ProcessId from, const FormatNotice& notice) {
+  if (admin_ != nullptr) admin_->Learn(from, notice.records);
   if (notice.is_new_system) LearnNewSystem();
   if (notice.format >= kOldestRunningFormat) Learn(std::min(notice.format, kNewestFormat));
   if (notice.wants_answer && is_running() && notice.format < known()) Tell(from, false);

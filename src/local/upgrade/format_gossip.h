@@ -13,6 +13,9 @@
 // processes that run that format keep it alive.
 //
 // The format that is in force in a region is that of its view, which follows (upgrade.h).
+//
+// From format 6 on, a notice brings the revoked tokens and the record of who has held a home. So a
+// process without stored state has these as soon as it knows the format.
 
 #pragma once
 
@@ -34,6 +37,8 @@ inline constexpr std::string_view kWaysOutOfFormat2 =
     "either upgrade to release 0.3 first and run `meridian upgrade finalize` there, or stop all "
     "processes of the system and then start this release";
 
+class AdminGossip;
+
 class FormatGossip {
  public:
   // Status pages show this.
@@ -44,6 +49,8 @@ class FormatGossip {
   FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
       : ring_(ring), turn_(turn), log_(log), ceiling_(std::max(ceiling, kFormatProtocol)) {}
 
+  // The records of `admin` then travel with the format. It must outlive this object.
+  void CarryRecordsOf(AdminGossip& admin) { admin_ = &admin; }
   // Call this with every message. If it returns true, nothing else may be done with the message.
   bool Take(Moment now, const Message& message);
   // Raises what is known. The view's format counts without this.
@@ -92,6 +99,7 @@ class FormatGossip {
   std::vector<ProcessId> OthersOfRegion() const;
   Peer& Meet(Moment now, const Message& message);
   void JudgePeers(Moment now);
+  FormatNotice Notice(bool wants_answer) const;
   void Tell(ProcessId process, bool wants_answer);
   void Refuse(Moment now, ProcessId from);
   void OnNotice(ProcessId from, const FormatNotice& notice);
@@ -103,6 +111,7 @@ class FormatGossip {
   Turn& turn_;
   Log& log_;
   const Protocol ceiling_;
+  AdminGossip* admin_ = nullptr;
   Format learned_ = kNoFormat;
   bool is_new_system_ = false;
   std::map<ProcessId, Peer> peers_;

@@ -1,6 +1,7 @@
 #include "sim/world/planted_starts.h"
 
 #include "local/messages/loading_messages.h"
+#include "local/messages/upgrade_messages.h"
 
 namespace meridian::sim {
 namespace {
@@ -26,6 +27,13 @@ Bytes ClearWithoutAsking(const Bytes& body) {
 }
 
 Bytes HideEarlierWrites(const Bytes& body) {
+  const auto records = UnpackIf<local::AdminRecords>(body);
+  if (records && records->set == local::AdminSet::kHeldHomes)
+    return local::Pack(local::AdminRecords{records->set, records->is_push, {}});
+  if (auto notice = UnpackIf<local::FormatNotice>(body)) {
+    notice->records.held_homes.clear();
+    return local::Pack(*notice);
+  }
   return WithLoadingAnswer(body, [](auto& answer) { answer.details.incarnation = 0; });
 }
 

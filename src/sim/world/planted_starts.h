@@ -11,7 +11,7 @@ namespace meridian::sim {
 Bytes GiveUpAtOnce(const Bytes& body);
 // A node is told at once that nothing is missing, and never that it has had an incarnation.
 Bytes ClearWithoutAsking(const Bytes& body);
-// A node is not told of its earlier writes, so it takes its region for a new one.
+// A node is not told of its earlier writes or homes, so it takes its region for a new one.
 Bytes HideEarlierWrites(const Bytes& body);
 
 }  // namespace meridian::sim
