@@ -205,6 +205,7 @@ auto OpenClientPort(Process& process, const topology::Topology& topology,
   port.client_unsent_max = connections.queue_bytes;
   port.keys = process.client_keys();
   port.check = process.token_check();
+  port.token_hold = process.token_hold();
   port.refused = [&process](const std::string& who, const std::string& why) {
     process.TellRefusal("client", who, why);
   };
@@ -300,7 +301,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });
 
   machine.Start(io::Now());
-  EnforceRevocations(machine.admin_log(), security, process.driver());
+  EnforceRevocations(machine.admin_log(), machine.formats(), security, process.driver());
   const int status = process.Run();
   disk.GiveUp();
   committer->Stop();

@@ -325,6 +325,10 @@ io::CheckToken Process::token_check() const {
   return [this](std::string_view token) { return security_.credentials->Check(token); };
 }
 
+std::function<api::TokenHold()> Process::token_hold() const {
+  return [this] { return security_.token_hold->load(); };
+}
+
 void Process::WatchKeys() {
   WarnOfEnd();
   key_timer_.expires_after(kLookAtKeys);
@@ -566,6 +570,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   if (outside_watch_) extras.why_cut_off = [this] { return outside_watch_->WhyCutOff(); };
   if (redis_) extras.slow_commands = [this] { return redis_->SlowCommands(); };
   extras.security = AccessOf("http");
+  extras.token_hold = token_hold();
   if (role_ == Role::kNode) {
     options.gate = &steering_.gate();
     extras.steering = std::bind_front(&ClientSteering::Answer, &steering_);

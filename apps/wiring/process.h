@@ -118,6 +118,7 @@ class Process {
   }
   // For whoever shows a token.
   io::CheckToken token_check() const;
+  std::function<api::TokenHold()> token_hold() const;
 
   // Until SIGTERM or SIGINT and the drain after it, or a failure. The exit status.
   int Run();

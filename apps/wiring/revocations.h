@@ -8,14 +8,20 @@
 #include <utility>
 
 #include "api/admin_event.h"
+#include "io/loop/clocks.h"
 #include "io/loop/driver.h"
 #include "local/admin/admin_log.h"
+#include "local/upgrade/format_gossip.h"
 #include "wiring/security.h"
 
 namespace meridian::apps {
 
+// A peer that runs has told the revocations by then.
+inline constexpr Duration kRevocationsComeWithin = std::chrono::seconds(2);
+
 // Call this after the machine has read its disk, and before the servers run.
-inline void EnforceRevocations(const local::AdminLog& log, Security& security, io::Driver& driver) {
+inline void EnforceRevocations(const local::AdminLog& log, const local::FormatGossip& formats,
+                               Security& security, io::Driver& driver) {
   if (!security.credentials) return;
   auto update = [&log, &security, known = std::optional<std::size_t>()]() mutable {
     if (std::exchange(known, log.revoked().size()) == log.revoked().size()) return;
@@ -25,6 +31,18 @@ inline void EnforceRevocations(const local::AdminLog& log, Security& security, i
   };
   update();
   driver.AfterTurn(update);
+  // This comes second, so that the revocations are in force when the hold ends.
+  const auto release = [&formats, &hold = *security.token_hold,
+                        repairs_at = io::Now().monotonic + kRevocationsComeWithin] {
+    if (hold == api::TokenHold::kNone) return;
+    if (formats.known() != kNoFormat) {
+      hold = api::TokenHold::kNone;
+    } else if (io::Now().monotonic >= repairs_at) {
+      hold = api::TokenHold::kAllButRepairs;
+    }
+  };
+  release();
+  driver.AfterTurn(release);
   // This process refuses these tokens even if it cannot store that. Its next start tries again.
   for (const std::string& id : security.revoked_at_start) {
     if (log.revoked().contains(id)) continue;

@@ -54,11 +54,12 @@ void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
 }
 
 Result<api::Grant> Security::CheckRedisLogin(std::string_view password) const {
-  if (redis_passwords.empty()) return credentials->Check(password);
-  if (redis_passwords.Contains(password))
+  if (!redis_passwords.empty() && redis_passwords.Contains(password))
     return api::Grant{.holder = "default", .role = api::Role::kWrite};
+  const bool is_held = *token_hold != api::TokenHold::kNone;
   Result<api::Grant> grant = credentials->Check(password);
-  if (grant || io::ReadAccessToken(password)) return grant;
+  if (grant && is_held) return Fail(ErrorCode::kOverloaded, api::HeldTokenRefusal().message);
+  if (grant || redis_passwords.empty() || io::ReadAccessToken(password)) return grant;
   return Fail(ErrorCode::kInvalidArgument, "the password is wrong");
 }
 

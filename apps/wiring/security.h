@@ -7,11 +7,13 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "api/token_hold.h"
 #include "io/security/exposure.h"
 #include "io/security/hmac_signer.h"
 #include "io/security/live_credentials.h"
@@ -39,8 +41,12 @@ struct Security {
   io::Passwords redis_passwords;
   bool is_redis_tls_optional = false;
   std::vector<std::string> revoked_at_start;  // These are ids of tokens.
+  // Any thread may read this, and does so before it checks a token.
+  std::unique_ptr<std::atomic<api::TokenHold>> token_hold =
+      std::make_unique<std::atomic<api::TokenHold>>(api::TokenHold::kAll);
 
-  // Returns what a chosen password or an access token grants. It needs `credentials`.
+  // Returns what a chosen password or an access token grants. It needs `credentials`. The error is
+  // kOverloaded if the client should try again.
   Result<api::Grant> CheckRedisLogin(std::string_view password) const;
 
   // kInvalidArgument when they are not those of this process.

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <vector>
+
 #include "api/token_id.h"
 #include "sim/scenario.h"
 
@@ -80,6 +83,38 @@ TEST_F(RevocationsTest, SurvivesAPowerCutEverywhereRightAfterItsAnswer) {
   }
   EXPECT_TRUE(Knows(origin_));
   EXPECT_EQ(KnowingAfter(5000), 12);
+}
+
+// The servers let tokens in once their process knows the format (api/token_hold.h).
+TEST(RevocationsAtAStartTest, EachProcessOfAWipedRegionHasThemOnceItKnowsTheFormat) {
+  ClusterOptions options;
+  options.topology = MakeTopology({.partition_bits = 4});
+  options.origin = Origin::kFinalized;
+  Scenario s(options);
+  const std::string id = api::TokenIdFrom("leaked");
+  s.RunFor(std::chrono::seconds(3));
+  ASSERT_EQ(s.Ask(Scenario::Node(2, 1), api::RevokeToken{id}).status, api::Status::kOk);
+  s.RunFor(std::chrono::seconds(2));
+  const std::vector<ProcessId> region = {Scenario::Node(1, 1), Scenario::Node(1, 2),
+                                         Scenario::Node(1, 3), Scenario::Gateway(1)};
+  for (const ProcessId process : region) s.Crash(process);
+  for (const ProcessId process : region) {
+    if (process.role == Role::kNode) s.LoseDisk(process);
+    s.Restart(process);
+  }
+  std::set<ProcessId> informed;
+  for (int ms = 0; ms < 20'000 && informed.size() < region.size(); ++ms) {
+    for (const ProcessId process : region) {
+      const Format known = process.role == Role::kNode
+                               ? s.cluster().ring_node(process).formats().known()
+                               : s.cluster().gateway(process).formats().known();
+      if (known == kNoFormat) continue;
+      ASSERT_TRUE(s.cluster().admin_log(process).revoked().contains(id)) << ToString(process);
+      informed.insert(process);
+    }
+    s.RunFor(std::chrono::milliseconds(1));
+  }
+  EXPECT_EQ(informed.size(), region.size());
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "io/http/http_client.h"
+#include "io/loop/clocks.h"
 #include "io/tcp/can_connect.h"
 
 namespace meridian::cli {
@@ -16,6 +17,8 @@ using nlohmann::json;
 using topology::Address;
 
 constexpr std::chrono::milliseconds kAnswerTimeout{1000};
+// A process that has just started shows no status at first (api/token_hold.h).
+constexpr std::chrono::seconds kStatusIsShownWithin{4};
 
 // A node or a gateway.
 struct Tried {
@@ -53,7 +56,12 @@ std::string AllAddresses(const Tried& tried) {
 std::optional<std::string> TroubleWith(const Tried& tried) {
   const std::string at = AddressText(tried.http);
   io::HttpClient client(UrlOf(tried.http), kAnswerTimeout);
-  const auto reply = client.Fetch({.method = "GET", .path = "/status"});
+  const Instant deadline = io::Now().monotonic + kStatusIsShownWithin;
+  auto reply = client.Fetch({.method = "GET", .path = "/status"});
+  while (reply && reply->status == 503 && io::Now().monotonic < deadline) {
+    io::SleepFor(std::chrono::milliseconds(100));
+    reply = client.Fetch({.method = "GET", .path = "/status"});
+  }
   if (!reply) return "nothing answers at " + at + " (http)";
   const json status = json::parse(reply->body, nullptr, false);
   const std::string name = status.is_object() ? status.value("name", "") : "";

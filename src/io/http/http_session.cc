@@ -112,6 +112,7 @@ bool HttpSession::RefuseStranger(const HttpRequest& request) {
 
 bool HttpSession::RefuseBadToken() {
   const auto& security = shared_->extras.security;
+  if (shared_->extras.token_hold) token_hold_ = shared_->extras.token_hold();
   const Result<api::Grant> grant = security->check(token_);
   if (grant) {
     grant_ = *grant;
@@ -142,7 +143,11 @@ bool HttpSession::RefuseUngranted(const Route& route) {
   if (!shared_->extras.security || IsForEverybody(route.shape.page)) return false;
   const std::string why =
       grant_ ? api::ObjectionTo(*grant_, route.command) : std::string("no access token was sent");
-  if (why.empty()) return false;
+  if (why.empty()) {
+    if (!api::IsHeld(route.command, token_hold_)) return false;
+    Respond(RefusalResponse(api::HeldTokenRefusal()));
+    return true;
+  }
   ++shared_->forbidden_total;
   const auto action = api::ActionOf(route.command);
   shared_->extras.security->refused(Remote(), action ? "admin: " + action->name + ": " + why : why);

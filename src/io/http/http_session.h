@@ -24,6 +24,7 @@
 
 #include "api/access.h"
 #include "api/metrics.h"
+#include "api/token_hold.h"
 #include "base/command_limits.h"
 #include "io/drain/drain_gate.h"
 #include "io/history/request_timer.h"
@@ -74,6 +75,7 @@ struct HttpExtras {
   std::function<std::string()> slow_commands{};  // This returns the JSON of /slow.
   std::function<CommandLimits()> limits{};       // If this is set, it replaces `value_bytes_max`.
   std::function<bool(std::string_view host)> is_in_topology{};  // See io/http/foreign_pages.h.
+  std::function<api::TokenHold()> token_hold{};
 };
 
 class HttpSession;
@@ -215,6 +217,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   std::string page_;  // the origin of the web page that sent the request; empty: none did
   std::optional<api::Grant> grant_;  // of the request that is read; nothing: it has shown none
   std::string token_;
+  api::TokenHold token_hold_ = api::TokenHold::kNone;  // It was read before the token was checked.
   // The header of a chunked request, before the parser adds the trailer to it.
   std::optional<HttpRequest::header_type> header_;
 };

@@ -143,6 +143,7 @@ void ClientPort::TakeFrame(Bytes address, zmq::message_t& part) {
 }
 
 void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& part) {
+  const api::TokenHold hold = options_.token_hold ? options_.token_hold() : api::TokenHold::kNone;
   const Result<api::Grant> grant = options_.check(frame.token);
   if (!grant) {
     options_.refused(AddressOf(part), grant.error().message);
@@ -153,6 +154,11 @@ void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& 
     const auto command = api::DecodeCommand(item.body);
     // What is no command the machine says.
     const std::string objection = command ? api::ObjectionTo(*grant, *command) : std::string();
+    if (objection.empty() && command && api::IsHeld(*command, hold)) {
+      ++counters_.requests;
+      Queue(client, {item.id, api::EncodeAnswer(api::HeldTokenRefusal())});
+      continue;
+    }
     if (objection.empty()) {
       if (RefuseDrained(client, item, grant->holder, part)) continue;
       AttributeIfLogged(item.body, &*grant, part);

@@ -27,6 +27,7 @@
 
 #include "api/access.h"
 #include "api/answer.h"
+#include "api/token_hold.h"
 #include "io/history/request_timer.h"
 #include "io/loop/transport.h"
 #include "io/zmq/connection_guard.h"
@@ -60,6 +61,7 @@ class ClientPort {
     UnauthenticatedLimits unauthenticated = {};  // They apply until a valid token is shown.
     History* history = nullptr;                  // It outlives the port.
     DrainGate* gate = nullptr;                   // So does this.
+    std::function<api::TokenHold()> token_hold{};
   };
   struct Counters {
     std::uint64_t requests = 0;

@@ -30,6 +30,10 @@ bool LogIn(Call& call, ByteView user, const Bytes& token) {
     call.client->token = token;
     return true;
   }
+  if (!grant && grant.error().code == ErrorCode::kOverloaded) {
+    call.reply.Error("LOADING " + grant.error().message);
+    return false;
+  }
   if (call.around->refused) {
     call.around->refused(
         call.client->address,
