@@ -61,6 +61,30 @@ class PlaintextTest(SandboxTest):
         for path in ("/health", "/ready", "/ready/node", "/ready/region?max_lag=30", "/metrics"):
             self.assertEqual(self.status(path, {"Host": "balancer.example.com"}), 200, path)
 
+    def test_a_web_page_can_neither_watch_nor_operate(self):
+        self.up(self.sample() + "\ncors: [https://app.example.com]\n")
+        browser = {"Accept-Encoding": "gzip, deflate", "User-Agent": "Prometheus/2.42.0"}
+        foreign = {"Host": "pages.example:7101"}
+        self.assertEqual(self.status("/metrics", browser | foreign), 403)
+        self.assertEqual(self.status("/metrics", browser), 200)
+        self.assertEqual(self.status("/metrics", {"Accept-Encoding": "gzip"} | foreign), 200)
+        for path in ("/health", "/ready", "/ready/node"):
+            self.assertEqual(self.status(path, browser | foreign), 200, path)
+        for path in ("/upgrade/finalize", "/region/admit", "/region/rescue", "/repair", "/audit",
+                     "/at/local-1/region/admit"):
+            self.assertEqual(self.status(path, {"Origin": "https://app.example.com"}, "POST"), 403,
+                             path)
+
+    def test_a_web_page_is_not_told_why_a_health_check_fails(self):
+        self.sandbox(nodes=3)
+        self.shell("meridian dev kill us-east-2 && meridian dev kill us-east-3")
+        eventually(lambda: self.status("/ready", {}) == 503)
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", HTTP, timeout=60)) as link:
+            for host, is_told in (("pages.example", False), ("localhost", True)):
+                link.request("GET", "/ready", None, {"Host": host, "Accept-Encoding": "deflate"})
+                reply = link.getresponse()
+                self.assertEqual((reply.status, bool(reply.read())), (503, is_told))
+
     def is_served(self, port, source):
         """A ZeroMQ port greets first. The others wait for a request, unless they hang up."""
         with socket.create_connection((source, port), 20, (source, 0)) as link:

@@ -63,8 +63,10 @@ std::optional<HttpResponse> AnswerPage(const HttpRequest& request, const WebOrig
 }
 
 std::optional<HttpResponse> RefuseOperation(const Shape& shape) {
-  const bool operates = shape.page == Page::kAudit || shape.page == Page::kRevocation ||
-                        shape.page == Page::kDisconnect ||
+  static constexpr Page kOperations[] = {Page::kAudit,  Page::kRevocation, Page::kDisconnect,
+                                         Page::kAdmit,  Page::kRescue,     Page::kFinalize,
+                                         Page::kBackup, Page::kRepairOrder};
+  const bool operates = std::ranges::count(kOperations, shape.page) != 0 ||
                         (shape.page == Page::kTopology && shape.write);
   if (!operates) return std::nullopt;
   return Forbidden("this is for operators, not for web pages: use `meridian`");

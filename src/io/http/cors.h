@@ -30,7 +30,7 @@ bool IsAllowedOrigin(std::string_view page, const WebOrigins& allowed);
 // For requests with an Origin: the response to one that goes no further. That is a browser's
 // question, or a write that the page may not do,
 std::optional<HttpResponse> AnswerPage(const HttpRequest& request, const WebOrigins& allowed);
-// or a change of the topology or an audit, which no page may ask for.
+// or an action of operators, which no page may ask for.
 std::optional<HttpResponse> RefuseOperation(const Shape& shape);
 // Tells the browser whether the page may read the response. `page`: its origin, or empty.
 void AllowReading(HttpResponse& response, std::string_view page, const WebOrigins& allowed);

@@ -44,10 +44,18 @@ bool IsOwnHost(std::string_view host, const KnownNames& names) {
   });
 }
 
+// Every browser offers deflate, unless a range is asked for, and no page can change that header.
+// A page can change or omit the others that would give it away.
+bool MayBeBrowser(const HttpRequest& request) {
+  return boost::icontains(HeaderText(request, "Accept-Encoding"), "deflate") ||
+         !HeaderText(request, "Range").empty();
+}
+
 bool IsForMonitoring(const HttpRequest& request) {
   const std::string_view target(request.target().data(), request.target().size());
   const std::string_view path = target.substr(0, target.find('?'));
-  return path == "/health" || path == "/ready" || path.starts_with("/ready/") || path == "/metrics";
+  return path == "/health" || path == "/ready" || path.starts_with("/ready/") ||
+         (path == "/metrics" && !MayBeBrowser(request));
 }
 
 // Images and scripts are fetched without an Origin. So is a link that a person follows.
@@ -61,6 +69,10 @@ bool IsFromOtherOrigin(const HttpRequest& request) {
 }
 
 }  // namespace
+
+bool MayBeRebound(const HttpRequest& request, const KnownNames& names) {
+  return MayBeBrowser(request) && !IsOwnHost(HostOfAuthority(HeaderText(request, "Host")), names);
+}
 
 std::optional<HttpResponse> RefuseForeignPage(const HttpRequest& request, const KnownNames& names) {
   const std::string_view host = HostOfAuthority(HeaderText(request, "Host"));

@@ -5,8 +5,8 @@
 //                               browser then lets it read the answers.
 //     Origin: https://other     The request comes from a page that `cors` does not list.
 //
-// Health checks and /metrics are exempt from the first rule. They hold no data, and those who ask
-// for them may know the server by any name.
+// Load balancers and Prometheus may know the server by any name. So under a foreign one, /metrics
+// is refused only to what may be a browser, and the health checks tell that no more than a status.
 
 #pragma once
 
@@ -25,5 +25,7 @@ struct KnownNames {
 };
 
 std::optional<HttpResponse> RefuseForeignPage(const HttpRequest& request, const KnownNames& names);
+// Returns whether a page that has pointed its own name here could read the response.
+bool MayBeRebound(const HttpRequest& request, const KnownNames& names);
 
 }  // namespace meridian::io

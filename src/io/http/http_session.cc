@@ -133,7 +133,9 @@ bool HttpSession::RefuseWebPage(const HttpRequest& request) {
   const auto is_in_topology = [&extras](std::string_view host) {
     return extras.is_in_topology && extras.is_in_topology(host);
   };
-  auto refusal = RefuseForeignPage(request, {is_in_topology, [this] { return Cors(); }});
+  const KnownNames names{is_in_topology, [this] { return Cors(); }};
+  auto refusal = RefuseForeignPage(request, names);
+  hides_reasons_ = !refusal && MayBeRebound(request, names);
   if (refusal) Respond(std::move(*refusal));
   return refusal.has_value();
 }
@@ -180,6 +182,7 @@ void HttpSession::ReadHeader() {
   version_ = 11;
   keep_alive_ = false;  // until a whole request says otherwise
   head_ = false;
+  hides_reasons_ = false;
   page_.clear();
   parser_.emplace();
   const std::size_t header_max = HeaderMax(*shared_);
@@ -304,6 +307,10 @@ void HttpSession::Respond(HttpResponse response) {
   response.version(version_);
   response.keep_alive(keep_alive);
   AllowReading(response, page_, Cors());
+  if (hides_reasons_ && response.result() != http::status::ok) {
+    response.body().clear();
+    response.prepare_payload();
+  }
   if (head_) response.body().clear();  // its Content-Length stays, as RFC 9110 has it
   response_ = std::move(response);
   http::async_write(stream_, *response_,

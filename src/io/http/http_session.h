@@ -212,6 +212,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   unsigned version_ = 11;
   bool keep_alive_ = false;
   bool head_ = false;
+  bool hides_reasons_ = false;    // A foreign page may read the answer to this health check.
   std::optional<Errand> errand_;  // the request is for another process
   std::string authorization_;     // of a request for the whole system, as it is
   std::string page_;  // the origin of the web page that sent the request; empty: none did
