@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import re
 import select
 import socket
 import ssl
@@ -75,6 +76,23 @@ class EncryptedTest(SandboxTest):
         self.assertEqual(self.request(7201, "/kv/cart")[0]["value"], "tea")
         (self.folder / "cursor").write_text(cursor)
         self.assertIn("count-1", self.shell("meridian changes -n cache --cursor cursor"))
+
+    def test_one_rotation_ends_all_that_a_leaked_file_can_sign(self) -> None:
+        self.sandbox(options="--encrypted")
+        self.token = self.issue_token()
+        old = eventually(lambda: self.request(7101, "/kv/cart", {"value": "milk"}))[0]["context"]
+        leaked = (self.folder / "home/credentials/us-east-1.keys").read_text()
+        for said in ("rotate --leaked` again", "rotate --leaked` again", "Restart the gateways"):
+            self.says("meridian credentials rotate --leaked", 0, said)
+            eventually(lambda: succeeds(self, "meridian credentials status"))
+        present = (self.folder / "home/credentials/us-east-1.keys").read_text()
+        secrets = re.findall(r"SECRET-----\n(.*?)-----END", leaked, re.DOTALL)
+        self.assertEqual([one in present for one in secrets], [False, False])
+        self.says(f"meridian put cart tea --context {old}", 2, "context")
+        self.token = self.issue_token()
+        fresh = self.request(7101, "/kv/cart")[0]["context"]
+        self.request(7101, "/kv/cart", {"value": "tea", "context": fresh})
+        self.assertEqual(self.request(7101, "/kv/cart")[0]["value"], "tea")
 
     def test_a_client_that_ends_its_sending_without_notice_gets_all_replies(self) -> None:
         self.sandbox(options="--encrypted")

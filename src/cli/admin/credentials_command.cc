@@ -33,6 +33,7 @@ struct CredentialsOptions {
   api::Role role = api::Role::kRead;
   std::vector<std::string> spaces;
   bool force = false;
+  bool has_leaked = false;
 };
 
 int RefusedFor(const Error& error) {
@@ -232,16 +233,21 @@ std::string WhoIsBehind(const topology::Topology& topology, const CredentialsFol
   return names;
 }
 
-const char* NextStep(io::Replacement replacement) {
-  switch (replacement) {
+const char* NextStep(const io::Authority& authority) {
+  switch (authority.replacement) {
     case io::Replacement::kBelieved:
       return "1 of 3: the new credentials are trusted, and the old ones are still used";
     case io::Replacement::kUsed:
       return "2 of 3: the new credentials are used, and the old ones are still trusted";
     case io::Replacement::kNone:
+      if (authority.signing_secrets.size() == 1) {
+        return "3 of 3: no old certificate, token, context or session is trusted any more.\n"
+               "Restart the gateways once they have their files, which ends their old connections";
+      }
       return "3 of 3: the old certificates and tokens are no longer trusted. Old contexts and "
              "sessions\n"
-             "stay valid, so if the file of a process has leaked, rotate once more";
+             "stay valid. If the file of a process has leaked, you are not finished: rotate with "
+             "--leaked";
   }
   return "";
 }
@@ -264,6 +270,8 @@ int Rotate(const CommonOptions& common, const CredentialsOptions& options) {
     }
     if (const auto advanced = authority->Advance(); !advanced) return RefusedFor(advanced.error());
   }
+  if (options.has_leaked && authority->replacement == io::Replacement::kNone)
+    authority->signing_secrets.resize(1);
   const auto issued = folder.Issue(*authority, *topology, {}, io::Days(options.days));
   if (!issued) return RefusedFor(issued.error());
   const auto clients = folder.ReissueClients(*authority, io::Days(options.days));
@@ -271,12 +279,13 @@ int Rotate(const CommonOptions& common, const CredentialsOptions& options) {
   std::printf(
       "%s\nCopy each process's file to its machine: it is reloaded within seconds, without a "
       "restart.\n",
-      NextStep(authority->replacement));
+      NextStep(*authority));
   if (authority->replacement == io::Replacement::kNone) return kExitOk;
   std::printf(
       "The client files are new as well. When `meridian credentials status` says that all use "
       "them,\n"
-      "run `meridian credentials rotate` again.\n");
+      "run `meridian credentials rotate%s` again.\n",
+      options.has_leaked ? " --leaked" : "");
   return kExitOk;
 }
 
@@ -354,6 +363,9 @@ void AddCredentialsCommand(CLI::App& app, const CommonOptions& common, int& exit
       add("rotate", "Replace all credentials, in three steps, without downtime", &Rotate);
   rotate->add_flag("--force", options->force,
                    "Continue although some processes have not loaded the previous step");
+  rotate->add_flag("--leaked", options->has_leaked,
+                   "The file of a process has leaked: the last step also ends the contexts and "
+                   "sessions of the old credentials");
   AddDays(*rotate, *options);
   AddTokenOptions(
       *add("token", "Create an access token for a client",
