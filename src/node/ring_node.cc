@@ -212,6 +212,11 @@ void RingNode::Receive(Moment now, Message message) {
     detector_.Heard(now, {message.from.number});
     clients_.Heard(now, {message.from.number});
     disk_check_.Heard(now, {message.from.number});
+    // A peer on an empty disk has the first view, and learns the format from the one it is told.
+    if (message.view == 1 && ring_.view() > 1 &&
+        (UnpackIf<local::ViewNotice>(message.body) || UnpackIf<local::ViewRequest>(message.body))) {
+      admin_log_.gossip().Greet(message.from);
+    }
   } else {
     clients_.homes().requests().Heard(now, message.from);
     broadcasts_.Heard(now, message.from);

@@ -167,6 +167,9 @@ void GatewayNode::FromNode(Moment now, const Message& envelope, local::RingMessa
   const NodeId node{from.number};
   heard_[node] = now.monotonic;
   copies_.OnHeard(node);
+  // A node without stored state needs the revocations before a view tells it the format.
+  const auto* const request = std::get_if<local::ViewRequest>(&message);
+  if (request != nullptr && request->number <= 1) admin_log_.gossip().Greet(from);
   if (view_change_.Take(message, from) || !ring_.IsKnown()) return;
   const auto ask = [&](RegionId region, const WanMessage& question) {
     AskRegion(now, region, question);
