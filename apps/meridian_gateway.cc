@@ -198,7 +198,8 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   extras.metrics = [&] { return LinkMetrics(machine.ring().topology(), wan); };
   if (!process.OpenHttp(topology, gateway.http, std::move(extras))) return kCannotStart;
   machine.Start(io::Now());
-  EnforceRevocations(machine.admin_log(), machine.formats(), security, process.driver());
+  const auto has_learned = [&] { return machine.formats().known() != kNoFormat; };
+  EnforceRevocations(machine.admin_log(), has_learned, security, process.driver());
   const io::HeapTrimmer trimmer(process.loop());
   return process.Run();
 }

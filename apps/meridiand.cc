@@ -250,6 +250,12 @@ void RenewSignsOfLife(io::Driver& driver, node::RingNode& machine) {
   });
 }
 
+// A salvaged or copied disk tells the format, so that node also waits until it has asked its peers.
+bool HasLearnedRevocations(const node::RingNode& machine) {
+  return machine.formats().known() != kNoFormat &&
+         (!machine.loading().IsInDoubt() || machine.replica().HasStarted());
+}
+
 // Runs the node until it is told to stop; the committer ends before the disk closes.
 int RunNode(const topology::Topology& topology, const topology::Region& region,
             const topology::Node& node, const Arguments& arguments, OwnDisk& own,
@@ -301,7 +307,9 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });
 
   machine.Start(io::Now());
-  EnforceRevocations(machine.admin_log(), machine.formats(), security, process.driver());
+  EnforceRevocations(
+      machine.admin_log(), [&] { return HasLearnedRevocations(machine); }, security,
+      process.driver());
   const int status = process.Run();
   disk.GiveUp();
   committer->Stop();

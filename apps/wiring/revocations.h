@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,7 +12,6 @@
 #include "io/loop/clocks.h"
 #include "io/loop/driver.h"
 #include "local/admin/admin_log.h"
-#include "local/upgrade/format_gossip.h"
 #include "wiring/security.h"
 
 namespace meridian::apps {
@@ -19,8 +19,9 @@ namespace meridian::apps {
 // A peer that runs has told the revocations by then.
 inline constexpr Duration kRevocationsComeWithin = std::chrono::seconds(2);
 
-// Call this after the machine has read its disk, and before the servers run.
-inline void EnforceRevocations(const local::AdminLog& log, const local::FormatGossip& formats,
+// Call this after the machine has read its disk, and before the servers run. Tokens are held until
+// `has_learned` is first true (api/token_hold.h).
+inline void EnforceRevocations(const local::AdminLog& log, std::function<bool()> has_learned,
                                Security& security, io::Driver& driver) {
   if (!security.credentials) return;
   auto update = [&log, &security, known = std::optional<std::size_t>()]() mutable {
@@ -32,10 +33,10 @@ inline void EnforceRevocations(const local::AdminLog& log, const local::FormatGo
   update();
   driver.AfterTurn(update);
   // This comes second, so that the revocations are in force when the hold ends.
-  const auto release = [&formats, &hold = *security.token_hold,
+  const auto release = [has_learned = std::move(has_learned), &hold = *security.token_hold,
                         repairs_at = io::Now().monotonic + kRevocationsComeWithin] {
     if (hold == api::TokenHold::kNone) return;
-    if (formats.known() != kNoFormat) {
+    if (has_learned()) {
       hold = api::TokenHold::kNone;
     } else if (io::Now().monotonic >= repairs_at) {
       hold = api::TokenHold::kAllButRepairs;
