@@ -1,0 +1,42 @@
+// Holds what format 6 adds to the messages of a starting process to its bytes.
+
+#include <gtest/gtest.h>
+
+#include "local/messages/admin_messages.h"
+#include "local/messages/loading_messages.h"
+#include "local/messages/upgrade_messages.h"
+#include "unit/node/golden_structs.h"
+
+namespace meridian::node {
+namespace {
+
+class Format6BytesTest : public GoldenStructsTest {
+ protected:
+  Format6BytesTest() : GoldenStructsTest("structs_format6.txt") {}
+
+  template <class Sent>
+  void ExpectMessage(const std::string& name, const Sent& example) const {
+    const Bytes bytes = local::Pack(example);
+    ExpectBytes(name, bytes);
+    const auto decoded = UnpackIf<Sent>(bytes);
+    EXPECT_TRUE(decoded && local::Pack(*decoded) == bytes) << name;
+  }
+};
+
+TEST_F(Format6BytesTest, DetailsOfLoading) {
+  ExpectMessage("loading_question_with_details",
+                local::LoadingQuestion{300, true, {true, false, 0, true, false, {{4}, {5}}}});
+  ExpectMessage("loading_answer_with_details",
+                local::LoadingAnswer{300, true, 7, 5, {{2}}, {false, true, 300, false, true, {}}});
+}
+
+TEST_F(Format6BytesTest, RecordsOfAStart) {
+  ExpectMessage("format_notice_with_records",
+                local::FormatNotice{6, true, true, {{{"id", ""}}, {{"3/1/2", ""}}}});
+  ExpectMessage("admin_digests_with_held_homes", local::AdminDigests{{1}, {2}, {{3}}});
+  ExpectMessage("held_homes",
+                local::AdminRecords{local::AdminSet::kHeldHomes, true, {{"3/1/2", ""}}});
+}
+
+}  // namespace
+}  // namespace meridian::node
