@@ -91,6 +91,16 @@ class EntryPointTest(SandboxTest):
         self.assertFalse(self.logs_in(token))
         self.assertTrue(self.logs_in(self.shell("bash entry password").strip()))
 
+    def test_a_new_token_revokes_the_logged_one_at_the_next_start(self) -> None:
+        self.restart("-u MERIDIAN_PASSWORD")
+        old = self.shell("bash entry password && rm volume/credentials/logged-token-id").strip()
+        self.restart("-u MERIDIAN_PASSWORD")
+        self.shell("meridian credentials token app --role write --dir volume/credentials")
+        new = self.shell("bash entry password").strip()
+        self.assertEqual((self.logs_in(old), self.logs_in(new)), (True, True))
+        self.restart("-u MERIDIAN_PASSWORD")
+        self.assertEqual((self.logs_in(old), self.logs_in(new)), (False, True))
+
     def test_a_token_that_a_user_has_called_app_is_not_revoked(self) -> None:
         self.restart()
         token = self.shell("rm volume/credentials/logged-token-id && meridian credentials token "
