@@ -89,6 +89,33 @@ class AccessTest(SandboxTest):
         self.assertNotIn("denied", self.shell(f"{narrow} get absent", 1))
         eventually(lambda: sum(one["action"] == "credentials reload" for one in self.events()) == 8)
 
+    def test_a_process_without_state_holds_tokens_until_it_knows_the_revocations(self):
+        self.sandbox(regions=2, options="--encrypted")
+        leaked, good = self.token("web", "admin"), self.token("ops", "admin")
+        self.assertIn("at 4 of 4", self.shell(f"meridian credentials revoke {WEB}"))
+        for name in ("us-east-1", "us-east-gw-1", "eu-west-gw-1"):
+            self.shell(f"meridian dev kill {name}")
+        for name, port, line in (("us-east-gw-1", 7109, "meridian-gateway"),
+                                 ("us-east-1", 7101, "meridiand --data empty")):
+            self.start(f"{line} --topology topology.yaml --name {name} "
+                       f"--credentials home/credentials/{name}.keys", f"{name}.log")
+            eventually(lambda port=port: self.ask(self.https(port), "", "/health")[0] == 200)
+            self.assertEqual(self.ask(self.https(port), leaked, "/events")[0], 503)
+            eventually(lambda port=port: self.ask(self.https(port), good)[0] == 200)
+        for path, method in (("/kv/cart", "PUT"), ("/hot", "GET"), ("/events", "GET")):
+            status, body = self.ask(self.https(7101), leaked, path, method,
+                                    "milk" if method == "PUT" else None)
+            self.assertEqual((status, "which tokens are revoked" in body), (503, True), body)
+        self.assertRaisesRegex(OSError, "LOADING", self.login, 7131, leaked)
+
+        self.shell("meridian dev restart eu-west-gw-1")
+        answers = set()
+        for port in (7101, 7109):
+            eventually(lambda port=port: answers.add(
+                status := self.ask(self.https(port), leaked, "/events")[0]) or status == 401)
+            eventually(lambda port=port: self.ask(self.https(port), good, "/events")[0] == 200)
+        self.assertLessEqual(answers, {401, 503})
+
     def test_actions_are_logged_with_who_what_and_when(self):
         began = time.time()
         self.sandbox(regions=2, options="--encrypted")

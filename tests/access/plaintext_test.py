@@ -7,6 +7,7 @@ import unittest
 
 from tests.harness import ROOT
 from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
 from tests.harness.programs import isolate_network
 
 # The sample's node and gateway have these ports.
@@ -71,7 +72,7 @@ class PlaintextTest(SandboxTest):
         for path in ("/health", "/ready", "/ready/node"):
             self.assertEqual(self.status(path, browser | foreign), 200, path)
         for path in ("/upgrade/finalize", "/region/admit", "/region/rescue", "/repair", "/audit",
-                     "/at/local-1/region/admit"):
+                     "/at/us-east-1/region/admit"):
             self.assertEqual(self.status(path, {"Origin": "https://app.example.com"}, "POST"), 403,
                              path)
 
