@@ -1,13 +1,15 @@
 """Runs an earlier release's whole conformance suite, with its own clients, against today's servers.
 
-The suite is unchanged. Each part starts its own system with today's `meridian dev up`.
+The suite is unchanged. Each part starts its own system with today's harness and `meridian dev up`.
 """
 
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+from tests.harness import ROOT
 from tests.harness.checks import require
 from tests.harness.programs import environment
 
@@ -37,10 +39,12 @@ def _parts(folder: Path, old: Path, new: Path) -> Iterator[tuple[str, list[str |
 def run(source: Path, old: Path, new: Path, logs: Path) -> Iterator[str]:
     """Yields a line for each part that has passed. `source` holds the release's SOURCES."""
     logs.mkdir(exist_ok=True)
+    modules = os.pathsep.join(map(str, (source, source / "clients/python", ROOT)))
     for name, arguments in _parts(source / "clients/conformance", old, new):
         log = logs / f"conformance-{name}.log"
         with log.open("w") as output:
-            done = subprocess.run([sys.executable, "-B", *arguments], env=environment(),
+            done = subprocess.run([sys.executable, "-B", *arguments],
+                                  env=environment() | {"PYTHONPATH": modules},
                                   stdin=subprocess.DEVNULL, stdout=output, stderr=output,
                                   timeout=PART_SECONDS)
         lines = log.read_text().splitlines()
