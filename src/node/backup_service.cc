@@ -112,8 +112,15 @@ std::optional<api::ClientAnswer> BackupService::ObjectionTo(crdt::PartitionKey p
   return Refused(api::Status::kUnavailable, "this node is bootstrapping");
 }
 
-// Only the command line of format 2 asks for rows in this way.
+// Only the command line of format 2 asks for rows in this way. Those up to release 0.5 find the
+// replicas so, before they read or restore any row, and they cannot decode all rows of format 6.
 api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
+  if (!read.with_rows && replica_.ring().Supports(Capability::kCommutingUpdates)) {
+    return Refused(api::Status::kBadRequest,
+                   "this `meridian` is too old to back up or restore a system of format " +
+                       std::to_string(replica_.ring().format()) +
+                       "; upgrade the command line, and run this again");
+  }
   api::RootedPage rooted;
   if (auto refusal = ReadInto(read, rooted)) return *refusal;
   WrapPageForFormat2(rooted.page, replica_);

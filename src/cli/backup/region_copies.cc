@@ -56,11 +56,11 @@ Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey p
   Primaries found;
   for (Peer& peer : peers_) {
     if (peer.was_silent) continue;
-    const auto page = PageOf(peer, {partition, false, {}, {}});
+    const auto page = RootedPageOf(peer, {partition, false, {}, {}});
     if (!page && page.error().code == ErrorCode::kInvalidArgument) return page.failure();
     if (!page) continue;
     found.peers.push_back(&peer);
-    found.seen.Merge(page->seen);
+    found.seen.Merge(page->page.seen);
   }
   if (found.peers.size() > topology_.FindPlacement(partition.placement)->replicas.at(region_) / 2)
     return found;

@@ -106,5 +106,28 @@ def check_command_line(system: System, binaries: Path, ledger: Ledger) -> None:
     expect("counter get visits --region eu-west", ledger.expected(COUNTER))
     expect("set list visitors", ledger.expected(MEMBERS)[0])
     for command in ("del greeting", "status", "lag", "topology status", "region status",
-                    "backup backup", "restore backup --check"):
+                    "restore backup --check"):
         system.meridian(binaries, *command.split())
+
+
+def check_backups(system: System, old: Path, new: Path) -> None:
+    """Requires a finalized system, of which the old command line had made one backup before."""
+    def files() -> dict[Path, bytes]:
+        return {file: file.read_bytes() for folder in ("backup", "fresh")
+                for file in system.folder.glob(f"{folder}/*/*")}
+
+    saved = files()
+    for command in ("backup backup", "backup backup --full", "backup fresh", "restore backup"):
+        done = system.try_meridian(old, *command.split())
+        require(done.returncode == 2 and "upgrade the command line" in done.stderr,
+                f"the old `meridian {command}` should be refused, but exited with "
+                f"{done.returncode}: {done.stdout}{done.stderr}")
+        require(files() == saved, f"the old `meridian {command}` has changed the backups")
+    done = system.try_meridian(new, "restore", "fresh", "--check")
+    require("there is no backup" in done.stderr, f"a refused backup has left this: {done.stdout}")
+
+    system.meridian(new, "backup", "backup")
+    listed = system.meridian(new, "backup", "backup", "--list").splitlines()[1:]
+    require([line.split()[-1] for line in listed] == ["full", "incremental"],
+            f"the new command line should continue the old chain, but lists {listed}")
+    system.meridian(new, "restore", "backup", "--check")

@@ -239,6 +239,7 @@ class Rollout:
     def _finalize(self) -> None:
         self._require_state("ready", exit_status=0)
         self._require_format(max(self._format, OLDEST_RUN_FORMAT))
+        self.system.meridian(self._old, "backup", "backup")
         self.system.meridian(self._new, *FINALIZE)
         self._require_state("finalized", exit_status=0)
         self._require_format(NEWEST_FORMAT)
@@ -311,5 +312,5 @@ class Rollout:
                                              REGIONS[0], self.ledger)
             report(f"the old {language} client passes {cases} cases on the upgraded system")
         old_clients.check_command_line(self.system, self._old, self.ledger)
-        self.system.meridian(self._new, "restore", "backup", "--check")
-        report("the old `meridian` command works, and the new one reads its backup")
+        old_clients.check_backups(self.system, self._old, self._new)
+        report("the old `meridian` works but for backups, and the new one continues its chain")
