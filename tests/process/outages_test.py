@@ -86,11 +86,13 @@ class ClosedHomeTest(SandboxTest):
              "survives: region}"],
             ["db: {id: 100, placement: queues, databases: 0-1}"]), "--no-wan-emulation")
         self.connect(7131)("SET", "lock", "ada")
-        self.shell("meridian backup saved --region us-east && meridian dev down")
+        self.shell("meridian backup saved --region us-east")
+        self.says("meridian restore saved", 0, "home queues has lost nothing")
+        self.shell("meridian dev down")
         for node in "us-east-1", "eu-west-1":
             shutil.rmtree(self.box.disk(node))
             self.box.run("dev", "restart", node)
-        self.says("meridian restore saved", 0, "it stays closed")
+        self.says("meridian restore saved", 1, "it stays closed")
         self.shell("meridian dev up")
 
         closed = "home queues keeps db0 closed"
@@ -99,6 +101,7 @@ class ClosedHomeTest(SandboxTest):
         for rival in rivals:
             self.assertIn("ERR namespace 'db0' is closed", repr(rival.call("SETNX", "lock", "bob")))
         self.says("meridian status", 1, f"problem: {closed}")
+        self.says("meridian restore saved", 1, "it lacks the saved keys of db0.")
         self.assertNotIn("queues serves", self.shell("meridian status", None))
         self.says("meridian region check us-east --wait 60", 1, closed)
         self.says("meridian home status", 1, "`meridian home give-up queues`")

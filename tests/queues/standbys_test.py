@@ -241,7 +241,7 @@ class StandbysTest(HomeCase):
         self.kill("eu-west")
         shutil.rmtree(self.folder / "home/data/us-east-1")
         self.start_region("us-east")
-        self.assertIn("--home queues", self.shell("meridian restore saved"))
+        self.assertIn("--home queues", self.shell("meridian restore saved", 1))
         self.shell("meridian region undrain us-east --force")
         self.shell("meridian home promote queues us-east --force --yes")
         self.shell("meridian restore saved --home queues")

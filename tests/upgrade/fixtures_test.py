@@ -443,9 +443,11 @@ class HomesOf04(FixtureTest):
         for home in WITH_STANDBYS:
             homes.await_standbys(self.system, self.binaries, home)
         self.assertEqual(self.system.try_meridian(self.binaries, "restore", "sealed").returncode, 2)
-        self.meridian("restore", *ENCRYPTED)
+        partly = self.system.try_meridian(self.binaries, "restore", *ENCRYPTED)
+        self.assertEqual(partly.returncode, 1, partly.stderr)
         self.assertEqual(self.answer_to(self.expected["tokens"]["revoked"], "GET", MERGED_KEY), 401)
         for home in WITH_STANDBYS:
+            self.assertIn(f"`--home {home}`", partly.stderr)
             self.meridian("restore", *ENCRYPTED, "--home", home)
         saved = dict(self.results["queues"])
         self.assert_every_copy()

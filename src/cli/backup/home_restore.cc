@@ -158,6 +158,25 @@ const topology::Region& RegionToAsk(const topology::Topology& target,
 }
 
 // A database with the saved time of birth has gone on from the snapshot, and has lost nothing.
+void KeepLost(std::vector<api::NamespaceMatch>& matches, const SavedHome& home,
+              const api::HomeBackupResult& look) {
+  std::erase_if(matches, [&](const api::NamespaceMatch& match) {
+    const api::HomeDatabaseState saved = StateIn(home.databases, match.saved.id);
+    const api::HomeDatabaseState now = StateIn(look.databases, match.target.id);
+    return !now.is_being_restored && (saved.keys == 0 || saved.birth == now.birth);
+  });
+}
+
+bool HasKeys(const SavedHome& home) {
+  return std::ranges::any_of(home.databases, [](const auto& one) { return one.second.keys != 0; });
+}
+
+int ReportIntact(const std::string& name, const SavedHome& home) {
+  std::printf("home %s %s, and stays as it is\n", name.c_str(),
+              HasKeys(home) ? "has lost nothing" : "has no keys in this backup");
+  return kExitOk;
+}
+
 int RestoreIfLost(const HomeRestoreTerms& terms, const SavedHome& home,
                   std::vector<api::NamespaceMatch> matches, const topology::Region& region) {
   const std::string& name = terms.saved.topology->FindPlacement(home.placement)->name;
@@ -167,23 +186,51 @@ int RestoreIfLost(const HomeRestoreTerms& terms, const SavedHome& home,
              "\nstart the gateways, and run this again");
     return kExitMaybe;
   }
-  std::erase_if(matches, [&](const api::NamespaceMatch& match) {
-    const api::HomeDatabaseState saved = StateIn(home.databases, match.saved.id);
-    const api::HomeDatabaseState now = StateIn(look->databases, match.target.id);
-    return !now.is_being_restored && (saved.keys == 0 || saved.birth == now.birth);
-  });
-  if (matches.empty()) {
-    const bool has_keys =
-        std::ranges::any_of(home.databases, [](const auto& one) { return one.second.keys != 0; });
-    std::printf("home %s %s, and stays as it is\n", name.c_str(),
-                has_keys ? "has lost nothing" : "has no keys in this backup");
-    return kExitOk;
-  }
+  KeepLost(matches, home, *look);
+  if (matches.empty()) return ReportIntact(name, home);
   HomeRestoration restoration(terms, home, matches, region);
   const Result<api::HomeBackupResult> again = restoration.Look();
   if (!again) return Complain(again.error().message), kExitMaybe;
   const int code = restoration.Run(*again, false);
   return code == kExitUsage ? kExitNo : code;
+}
+
+// Returns null if the home does not serve.
+const topology::Region* ServingRegionOf(const topology::Topology& target,
+                                        const topology::Placement& home) {
+  if (!HasStandbys(home)) {
+    const topology::Region* const region = target.FindRegion(home.home);
+    return IsReachable(*region) ? region : nullptr;
+  }
+  const HomeSurvey survey = HomeLinks(target).Survey(home);
+  return survey.Serves() ? target.FindRegion(survey.Where()) : nullptr;
+}
+
+// Another region's backup may have a later snapshot, so the operator chooses the one to restore.
+int CheckHomeOfOthers(const HomeRestoreTerms& terms, const SavedHome& home,
+                      std::vector<api::NamespaceMatch> matches) {
+  const std::string& name = terms.saved.topology->FindPlacement(home.placement)->name;
+  if (!HasKeys(home)) return ReportIntact(name, home);
+  const topology::Region* const region =
+      ServingRegionOf(terms.target, *terms.target.FindPlacement(matches.front().target.placement));
+  const Result<api::HomeBackupResult> look =
+      region != nullptr ? HomeRestoration(terms, home, matches, *region).Look()
+                        : Fail(ErrorCode::kIo, "it does not serve");
+  if (!look) {
+    Complain("home " + name + " is not restored: " + look.error().message +
+             ". Start the gateways, and see `meridian home status`. If no region has it, it stays "
+             "closed until you restore the latest backup with `--home " +
+             name + '`');
+    return kExitNo;
+  }
+  KeepLost(matches, home, *look);
+  if (matches.empty()) return ReportIntact(name, home);
+  std::string lost;
+  for (const api::NamespaceMatch& match : matches)
+    lost += (lost.empty() ? "" : ", ") + match.target.name;
+  Complain("home " + name + " is not restored: it lacks the saved keys of " + lost +
+           ". Restore the latest backup of its regions with `--home " + name + '`');
+  return kExitNo;
 }
 
 }  // namespace
@@ -311,10 +358,7 @@ int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region) {
       worst = std::max(
           worst, RestoreIfLost(terms, home, *std::move(matches), *terms.target.FindRegion(region)));
     } else {
-      std::printf(
-          "home %s comes from its other regions. If none has it, it stays closed: start the "
-          "gateways and repeat this command with `--home %s`\n",
-          name.c_str(), name.c_str());
+      worst = std::max(worst, CheckHomeOfOthers(terms, home, *std::move(matches)));
     }
   }
   return worst;

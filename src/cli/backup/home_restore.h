@@ -29,7 +29,8 @@ void CloseLostHomes(const HomeRestoreTerms& terms, RegionId region);
 // These return the exit code. The first opens the home's closed databases without their keys.
 int GiveUpRestore(const topology::Topology& topology, const topology::Placement& home, bool yes);
 int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home);
-// Restores the homes that only this region had, where it has lost them, and names the others.
+// Restores the homes that only this region had, where it has lost them. Any other saved home makes
+// it fail, unless that serves and has lost nothing.
 int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region);
 
 }  // namespace meridian::cli
