@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/restore_lease.h"
 #include "base/overloaded.h"
 
 namespace meridian::api {
@@ -103,6 +104,13 @@ std::string Judge(const Grant& grant, const Need& need) {
   return '"' + grant.holder + "\" may not use the namespace \"" + *need.space + '"';
 }
 
+// Whoever may write to a namespace may restore it by writes, and so may lock it.
+std::string JudgeAdmin(const Grant& grant, const AdminCommand& command) {
+  const std::optional<LeaseRequest> lease = LeaseRequestIn(command);
+  if (!lease) return Judge(grant, NeedOf(command));
+  return Judge(grant, {Role::kWrite, lease->space.empty() ? nullptr : &lease->space});
+}
+
 // What else somebody puts into a batch is refused where it is served.
 std::string JudgeBatch(const Grant& grant, const Batch& batch) {
   for (const Bytes& encoded : batch.commands) {
@@ -151,7 +159,7 @@ std::string ObjectionTo(const Grant& grant, const Command& command) {
   return std::visit(Overloaded{
                         [&](const KeyCommand& on_key) { return Judge(grant, NeedOf(on_key)); },
                         [&](const ManyKeysCommand& many) { return JudgeMany(grant, many); },
-                        [&](const AdminCommand& admin) { return Judge(grant, NeedOf(admin)); },
+                        [&](const AdminCommand& admin) { return JudgeAdmin(grant, admin); },
                     },
                     command);
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/backup_note.h"
+#include "api/restore_lease.h"
 #include "base/overloaded.h"
 
 namespace meridian::api {
@@ -75,7 +76,7 @@ const char* NameOf(ActionOutcome outcome) {
 
 std::optional<AdminAction> ActionOf(const Command& command) {
   const auto* const admin = std::get_if<AdminCommand>(&command);
-  if (admin == nullptr) return std::nullopt;
+  if (admin == nullptr || LeaseRequestIn(*admin)) return std::nullopt;
   return Visit(
       Overloaded{
           [](const Unlogged auto&) { return MaybeAction(); },

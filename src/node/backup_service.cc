@@ -226,6 +226,13 @@ api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout
   return Refused(api::Status::kUnavailable, "not all nodes of the region are up and empty");
 }
 
+api::ClientAnswer BackupService::Lease(Moment now, const api::LeaseRequest& request) {
+  if (!request.space.empty() && replica_.ring().topology().FindNamespace(request.space) == nullptr)
+    return Refused(api::Status::kNotFound, "this node knows no such namespace");
+  if (leases_.Serve(now.monotonic, request)) return {.values = {{}}};
+  return Refused(api::Status::kConflict, "another restore runs");
+}
+
 api::ClientAnswer BackupService::Take(api::BackupPage page) {
   if (auto objection = ObjectionTo(page.partition)) return *objection;
   if (!replica_.TakesCopies())

@@ -20,6 +20,7 @@
 #include "api/answer.h"
 #include "api/backup.h"
 #include "api/command.h"
+#include "api/restore_lease.h"
 #include "local/membership/view_change.h"
 #include "local/part.h"
 #include "local/transfer/fill_pass.h"
@@ -42,6 +43,7 @@ class BackupService final : public local::Part {
                                local::ViewChange& view_change);
   // Adds a piece. Returns the answer, unless all pieces have come and are in `whole`.
   std::optional<api::ClientAnswer> Gather(const api::RestoreBackup& piece, Bytes& whole);
+  api::ClientAnswer Lease(Moment now, const api::LeaseRequest& request);
 
   void FollowView(Moment) override { pass_.reset(); }
 
@@ -65,6 +67,7 @@ class BackupService final : public local::Part {
   local::Replica& replica_;
   std::vector<Reading> readings_;  // The oldest is first.
   Bytes pieces_;
+  api::RestoreLeases leases_;
   std::optional<local::FillPass> pass_;
   api::BackupPage expected_;  // what the next page begins with
 };

@@ -140,6 +140,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
     turn_.Reply(tag, api::EncodeAnswer(answer));
   };
   if (IsHeld() && !IsServedWhileHeld(command)) return reply(loading_.Refusal());
+  if (const auto lease = api::LeaseRequestIn(command)) return reply(backups_.Lease(now_, *lease));
   const auto show = [&](Bytes value) { reply({.values = {std::move(value)}}); };
   const auto if_member = [&](const auto& answer) {
     if (ring_.IsKnown() && ring_.HasSelf()) return reply(answer());

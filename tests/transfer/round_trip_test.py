@@ -2,9 +2,11 @@
 
 import os
 import random
+import signal
 import unittest
 
 from tests.harness.case import SandboxTest
+from tests.harness.checks import wait_until
 from tests.harness.layout import region_of, topology_text
 from tests.harness.resp import Connection
 from tests.harness.web import fetch_json, fetch_metrics
@@ -200,6 +202,13 @@ class CountedOnceTest(SandboxTest):
         self.shell("for r in us-east eu-west; do meridian region check $r --wait 90 || exit; done")
         return {self.connect(port)("GET", number) for port in (7131, 7231) for number in range(200)}
 
+    def restore_at_once(self, *arguments):
+        """Like those on different machines, they share no folder for temporary files."""
+        runs = [self.start(f"env TMPDIR=$(mktemp -d -p .) meridian restore {one}", f"{place}.log")
+                for place, one in enumerate(arguments)]
+        for place, run in enumerate(runs):
+            self.assertEqual(run.wait(), 0, (self.folder / f"{place}.log").read_text())
+
     def test_restores_by_writes_in_two_regions(self):
         self.sandbox(regions=2)
         self.balances()
@@ -211,9 +220,11 @@ class CountedOnceTest(SandboxTest):
             self.says(f"meridian restore {region}", 2, "Start all gateways")
         self.shell("meridian dev up")
         self.assertEqual([repr(reply) for reply in self.balances()], ["$-1"])
-        restores = [self.start(f"meridian restore {name}", f"{name}.log")
-                    for name in ("us-east", "eu-west")]
-        self.assertEqual([restore.wait() for restore in restores], [0, 0])
+        self.restore_at_once("us-east", "eu-west")
+        self.assertEqual(self.balances(), {b"100"})
+        self.connect(7131).many([("DECRBY", number, 60) for number in range(200)])
+        self.balances()
+        self.restore_at_once("us-east -n cache", "eu-west -n cache", "eu-west -n cache")
         self.assertEqual(self.balances(), {b"100"})
 
         self.connect(7131)("DECRBY", 7, 60)
@@ -223,6 +234,31 @@ class CountedOnceTest(SandboxTest):
         self.says("meridian restore eu-west -n cache", 1, "key 7: its counter could count twice")
         self.shell("meridian dev up")
         self.assertEqual(self.balances(), {b"100"})
+
+    def test_a_restore_that_has_lost_its_lock_stops(self):
+        self.sandbox()
+        self.connect(7131).many([command for number in range(200) for command in (
+            ("INCRBY", number, 100), ("SET", f"ballast{number}", "x" * 10_000))])
+        self.shell("meridian backup saved")
+        self.connect(7131).many([("DECRBY", number, 60) for number in range(200)])
+
+        def counts():
+            return set(self.connect(7131).many([("GET", number) for number in range(200)]))
+
+        restore = "meridian restore saved -n cache --mb-per-second 0.1"
+        first = self.start(restore, "first.log")
+        wait_until(lambda: b"100" in counts(), "the first restore to write")
+        first.send_signal(signal.SIGSTOP)
+        # A node that restarts forgets its leases, as it does when they end.
+        self.shell("meridian dev kill us-east-1 && meridian dev up")
+        self.connect(7131).many([("DECRBY", number, 1) for number in range(200)])
+        second = self.start(restore, "second.log")
+        wait_until(lambda: b"100" in counts(), "the second restore to write")
+        second.send_signal(signal.SIGSTOP)
+        first.send_signal(signal.SIGCONT)
+        self.assertEqual(first.wait(), 5)
+        self.assertIn("lost its lock", (self.folder / "first.log").read_text())
+        second.kill()
 
     def test_rows_do_not_follow_writes_into_a_new_system(self):
         self.sandbox()

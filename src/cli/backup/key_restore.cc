@@ -131,9 +131,11 @@ void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, Rest
 // Restores the values of one namespace among some whole keys.
 class PartitionRestore {
  public:
-  PartitionRestore(const Session& session, const api::NamespaceMatch& space, const WholeKeys& rows,
-                   KeyRules rules, KeysRestored& figures)
+  PartitionRestore(const Session& session, const RestoreLock& lock,
+                   const api::NamespaceMatch& space, const WholeKeys& rows, KeyRules rules,
+                   KeysRestored& figures)
       : session_(session),
+        lock_(lock),
         space_(space),
         rules_(rules),
         figures_(figures),
@@ -168,7 +170,7 @@ class PartitionRestore {
   }
 
   CallAnswers Send(const CallCommands& commands) {
-    CallAnswers answers = session_.client->DoAll(commands, session_.call.timeout);
+    CallAnswers answers = lock_.DoAll(session_, commands);
     for (std::size_t i = 0; i < answers.size(); ++i) {
       const api::ClientAnswer& answer = answers[i];
       const auto& command = std::get<api::KeyCommand>(commands[i]);
@@ -228,7 +230,7 @@ class PartitionRestore {
     std::erase_if(amounts, [&](const api::Increment& amount) {
       return !created.contains({amount.key, amount.element});
     });
-    const CallAnswers added = AddLargeAmounts(session_, amounts);
+    const CallAnswers added = AddLargeAmounts(session_, lock_, amounts);
     for (std::size_t i = 0; i < added.size(); ++i) {
       if (added[i].status == api::Status::kOk) continue;
       NoteFailure(amounts[i].key, added[i],
@@ -238,6 +240,7 @@ class PartitionRestore {
 
   Result<Done> Report() {
     if (refusal_) return Fail(ErrorCode::kIo, *refusal_);
+    if (auto held = lock_.Confirm(); !held) return held;
     for (const auto& [key, count] : written_) {
       if (!failures_.contains(key)) figures_.written += count;
     }
@@ -347,6 +350,7 @@ class PartitionRestore {
   }
 
   const Session& session_;
+  const RestoreLock& lock_;
   const api::NamespaceMatch& space_;
   const KeyRules rules_;
   KeysRestored& figures_;
@@ -363,9 +367,10 @@ class PartitionRestore {
 
 }  // namespace
 
-Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
-                         const WholeKeys& rows, KeyRules rules, KeysRestored& figures) {
-  return PartitionRestore(session, space, rows, rules, figures).Run();
+Result<Done> RestoreKeys(const Session& session, const RestoreLock& lock,
+                         const api::NamespaceMatch& space, const WholeKeys& rows, KeyRules rules,
+                         KeysRestored& figures) {
+  return PartitionRestore(session, lock, space, rows, rules, figures).Run();
 }
 
 }  // namespace meridian::cli

@@ -12,6 +12,7 @@
 
 #include "api/restore_plan.h"
 #include "cli/backup/partition_files.h"
+#include "cli/backup/restore_lock.h"
 #include "cli/data/session.h"
 
 namespace meridian::cli {
@@ -36,8 +37,10 @@ struct KeysRestored {
 };
 
 // Of the session's key, or of all in the namespace if it has none. Adds to `figures`. Fails only
-// if going on is hopeless: the token is refused, or the region has stopped answering.
-Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
-                         const WholeKeys& rows, KeyRules rules, KeysRestored& figures);
+// if going on is hopeless: the token is refused, the lock is lost, or the region has stopped
+// answering.
+Result<Done> RestoreKeys(const Session& session, const RestoreLock& lock,
+                         const api::NamespaceMatch& space, const WholeKeys& rows, KeyRules rules,
+                         KeysRestored& figures);
 
 }  // namespace meridian::cli

@@ -18,12 +18,12 @@ bool HasAddedNothing(const api::ClientAnswer& answer) {
 
 }  // namespace
 
-std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session,
+std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session, const RestoreLock& lock,
                                                std::vector<api::Increment> increments) {
   std::vector<client::CallCommand> commands;
   commands.reserve(increments.size());
   for (const api::Increment& one : increments) commands.emplace_back(api::LargeIncrementStep(one));
-  std::vector<api::ClientAnswer> answers = session.client->DoAll(commands, session.call.timeout);
+  std::vector<api::ClientAnswer> answers = lock.DoAll(session, commands);
   std::vector<std::size_t> open;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (HasAddedNothing(answers[i])) open.push_back(i);
@@ -38,7 +38,7 @@ std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session,
       increments[i].by -= step.by;
       commands.emplace_back(std::move(step));
     }
-    std::vector<api::ClientAnswer> stepped = session.client->DoAll(commands, session.call.timeout);
+    std::vector<api::ClientAnswer> stepped = lock.DoAll(session, commands);
     for (std::size_t at = 0; at < open.size(); ++at) answers[open[at]] = std::move(stepped[at]);
     std::erase_if(open, [&](std::size_t i) {
       return increments[i].by == 0 || answers[i].status != api::Status::kOk;

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "cli/backup/restore_lock.h"
 #include "cli/data/session.h"
 
 namespace meridian::cli {
@@ -21,7 +22,7 @@ inline bool FitsOneIncrement(std::int64_t amount) {
 
 // Requires distinct counters that exist, so that each keeps its TTL. Returns an answer for each.
 // After a failure, a part of that amount may have been added.
-std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session,
+std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session, const RestoreLock& lock,
                                                std::vector<api::Increment> increments);
 
 }  // namespace meridian::cli

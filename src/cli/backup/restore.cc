@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "api/restore_plan.h"
+#include "base/capability.h"
 #include "base/hash.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_upkeep.h"
@@ -21,15 +22,14 @@
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
+#include "cli/backup/restore_lock.h"
 #include "cli/backup/saved_revocations.h"
 #include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
+#include "cli/in_force.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
-#include "io/process/file_lock.h"
-#include "io/process/files.h"
 #include "io/process/memory_governor.h"
-#include "io/process/this_process.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
@@ -268,7 +268,8 @@ std::size_t BytesOfRows(const WholeKeys& rows) {
 }
 
 int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
-                const api::RestorePlan& plan, const topology::Topology& target, bool adds) {
+                const api::RestorePlan& plan, const topology::Topology& target,
+                const RestoreLock& lock, bool adds) {
   options.region = target.FindRegion(plan.region)->name;
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
@@ -291,7 +292,8 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
         const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
         if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, seen);
         const KeyRules rules{fills || *is_new, options.is_of_keys, adds};
-        if (auto done = RestoreKeys(*session, match, rows, rules, figures); !done) return done;
+        if (auto done = RestoreKeys(*session, lock, match, rows, rules, figures); !done)
+          return done;
       }
       return Done{};
     };
@@ -306,15 +308,20 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
   return ReportWritten(figures);
 }
 
-// Two restores at once would both add what a counter lacks. A machine on which the lock cannot be
-// taken must still be able to restore.
-Result<io::FileLock> AwaitOtherRestores(const CommonOptions& common) {
-  const Result<std::string> file = Home(common).TopologyFile();
-  if (!file) return file.failure();
-  const std::string folder = io::EnvironmentVariable("TMPDIR").value_or("");
-  return io::FileLock::Take((folder.empty() ? "/tmp" : folder) + "/meridian-restore-" +
-                                std::to_string(HashOf(io::CanonicalPath(*file))) + ".lock",
-                            [](io::Pid) { Complain("waiting for another restore"); });
+// Nodes of release 0.5 grant no leases.
+Result<std::unique_ptr<RestoreLock>> AwaitOtherRestores(const api::RestorePlan& plan,
+                                                        const topology::Topology& target) {
+  const std::optional<InForce> told = AskRegion(*target.FindRegion(plan.region));
+  std::set<RegionId> regions{plan.region};
+  for (const api::NamespaceMatch& match : plan.matches) {
+    const topology::Placement& placement = *target.FindPlacement(match.target.placement);
+    for (const auto& [id, copies] : placement.replicas) {
+      if (placement.IsShared() && !target.IsAway(id) && !target.IsRemoved(id)) regions.insert(id);
+    }
+  }
+  if (told && !Supports(told->format, Capability::kCommutingUpdates)) regions.clear();
+  return RestoreLock::Take(target, {regions.begin(), regions.end()},
+                           plan.matches.size() == 1 ? plan.matches.front().target.name : "");
 }
 
 // The backup is compared with one region's values. So a write that the region lacks is not undone,
@@ -322,14 +329,17 @@ Result<io::FileLock> AwaitOtherRestores(const CommonOptions& common) {
 int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
                     const OpenBackup& backup, const api::RestorePlan& plan,
                     const topology::Topology& target) {
-  const Result<io::FileLock> lock = AwaitOtherRestores(common);
-  if (!lock) Complain("warning: run no other restore meanwhile: " + lock.error().message);
+  const Result<std::unique_ptr<RestoreLock>> taken = AwaitOtherRestores(plan, target);
+  if (!taken) return BackupFailed(taken.error());
+  const RestoreLock& lock = **taken;
   const bool is_shared = std::ranges::any_of(plan.matches, [&](const api::NamespaceMatch& match) {
     return target.FindPlacement(match.target.placement)->IsShared();
   });
   const Duration patience = options.is_of_keys ? kCatchUpPatience : kEarlierRestorePatience;
-  const Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
-  if (backlog.IsRuledOut()) return WriteValues(common, options, backup, plan, target, true);
+  Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
+  backlog.is_possible |= !lock.gaps().empty();
+  backlog.reasons += lock.gaps();
+  if (backlog.IsRuledOut()) return WriteValues(common, options, backup, plan, target, lock, true);
   const std::string& region = target.FindRegion(plan.region)->name;
   if (!options.is_of_keys && !options.forces) {
     Complain("no value was written, because counters would count twice if " + region +
@@ -337,7 +347,7 @@ int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
              backlog.reasons);
     return kExitUsage;
   }
-  const int code = WriteValues(common, options, backup, plan, target, options.forces);
+  const int code = WriteValues(common, options, backup, plan, target, lock, options.forces);
   Complain("writes that " + region +
            " has not received are not undone; repeat this when `meridian region check` is safe" +
            (options.forces ? "." : ", or accept that with --force.") + backlog.reasons);
