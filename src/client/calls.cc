@@ -72,7 +72,6 @@ Bytes EncodeCall(const CallCommand& command) {
 // A node says the same, but of what is far too large it does not read more than the beginning: it
 // ends the connection, and every other call on it.
 std::optional<ClientAnswer> TooLarge(const topology::Limits& limits, const KeyCommand& command) {
-  if (auto objection = api::EmptyKeyObjection(api::OnKeyOf(command).key)) return objection;
   if (auto objection = api::SizeObjection(limits, command)) return objection;
   const std::size_t bytes = api::ContextOf(command).size();
   if (bytes <= kContextBytesMax) return std::nullopt;
@@ -131,6 +130,8 @@ std::optional<ClientAnswer> Calls::Objection(const CallCommand& command,
                   "wait for some to finish");
   }
   if (const auto* const about_key = std::get_if<KeyCommand>(&command)) {
+    auto empty = api::EmptyKeyObjection(api::OnKeyOf(*about_key).key);
+    if (empty && !allows_empty_key_) return empty;
     if (auto objection = TooLarge(topology_.limits, *about_key)) return objection;
   }
   if (!list.nodes.empty()) return std::nullopt;

@@ -95,6 +95,7 @@ class Calls {
         Contributor contributor);
 
   Contributor& contributor() { return contributor_; }
+  void AllowEmptyKey(bool allows) { allows_empty_key_ = allows; }
 
   // The ring is another one; calls in flight go on by it. Requires that the topology has the
   // region.
@@ -190,6 +191,7 @@ class Calls {
   std::vector<Finished> finished_;
   ClientFigures figures_;
   bool doubt_ = false;
+  bool allows_empty_key_ = false;
 };
 
 // Whether repeating the call at another node may help.

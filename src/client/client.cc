@@ -106,7 +106,9 @@ Client::Client(io::asio::io_context& loop, const topology::Topology& topology,
       calls_(topology, settings.region, settings.max_in_flight, Random(settings.seed),
              std::move(contributor)),
       alarm_(loop),
-      self_(std::make_shared<Client*>(this)) {}
+      self_(std::make_shared<Client*>(this)) {
+  calls_.AllowEmptyKey(settings.allow_empty_key);
+}
 
 Client::~Client() {
   self_.reset();

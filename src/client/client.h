@@ -60,6 +60,8 @@ struct ClientSettings {
   // False: a call about a namespace that `region` does not hold ends with kBadRequest, and the
   // answer's values name the regions that do.
   bool follow_placements = true;
+  // Redis clients can use the empty key. Elsewhere it is mostly a mistake, and gets kBadRequest.
+  bool allow_empty_key = false;
 };
 
 class Client {

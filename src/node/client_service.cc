@@ -90,8 +90,6 @@ bool ClientService::IsSequencerOf(Moment now, crdt::PartitionKey partition) cons
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
   if (homes_.Serve(now, tag, command)) return;
-  if (const auto refusal = api::EmptyKeyObjection(api::OnKeyOf(command).key); refusal && !exchange)
-    return AnswerTo(tag, api::EncodeAnswer(*refusal));
   Waiting waiting{tag, BeginByOf(command)};
   waiting.exchange = std::move(exchange);
   if (!RefuseIfLate(now, waiting)) Admit(now, std::move(waiting), std::move(command), std::nullopt);

@@ -123,6 +123,30 @@ class RoundTripTest(SandboxTest):
         self.assertIn("2 rewritten, 2 unchanged", self.shell("meridian restore saved -n cache"))
         self.assertEqual(contents(region), wanted)
 
+    def test_the_empty_key_comes_back_by_name(self) -> None:
+        self.sandbox()
+        region = self.connect(7131)
+        saved = []
+        for commands in (
+            [("SET", "", "text")],
+            [("SET", "", 5), ("INCRBY", "", TOP - 5)],
+            [("HSET", "", "text", "a"), ("HINCRBY", "", "count", 7)],
+            [("ZADD", "", 1.5, "ada"), ("PEXPIREAT", "", DEADLINES[2])],
+        ):
+            region.many([("DEL", ""), *commands])
+            saved.append(contents(region))
+            self.shell("meridian backup saved")
+        region = self.new_system("partitions: 32")
+        for number, wanted in enumerate(saved, 1):
+            self.assertEqual(list(wanted[0]), [b""])
+            region("DEL", "")
+            self.shell(f"meridian restore saved --backup {number} -n cache --undelete")
+            self.assert_holds(region, wanted)
+        region("ZINCRBY", "", 1, "ada")
+        self.shell("meridian restore saved -n cache")
+        self.assert_holds(region, saved[-1])
+        self.says("meridian put '' text -n cache", 2, "empty")
+
     def test_a_deleted_hyperloglog_joins_what_was_added_since(self) -> None:
         self.sandbox()
         region = self.connect(7131)

@@ -271,6 +271,7 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
                 const api::RestorePlan& plan, const topology::Topology& target,
                 const RestoreLock& lock, bool adds) {
   options.region = target.FindRegion(plan.region)->name;
+  options.allows_empty_key = true;
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
   for (const api::NamespaceMatch& match : plan.matches) {

@@ -50,7 +50,9 @@ std::unique_ptr<Session> Session::Open(const CommonOptions& common, const KeyOpt
   session->call.sloppy = options.sloppy;
   session->session_file = options.session_file;
   if (!session->TakeUp()) return nullptr;
-  auto client = client::BlockingClient::Open(*topology, ClientSettingsFor(region->id));
+  client::ClientSettings settings = ClientSettingsFor(region->id);
+  settings.allow_empty_key = options.allows_empty_key;
+  auto client = client::BlockingClient::Open(*topology, settings);
   if (!client) {
     Complain(client.error().message);
     return nullptr;

@@ -28,6 +28,7 @@ struct KeyOptions {
   bool sloppy = true;
   std::string session_file;  // empty: none
   bool fails_over = true;    // Without a region, a silent one is passed over.
+  bool allows_empty_key = false;
 };
 
 // KEY, --region, --namespace, --level, --replicas, --sloppy, --timeout-ms and --session.
