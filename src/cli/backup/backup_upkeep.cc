@@ -4,9 +4,9 @@
 #include <cstdio>
 
 #include "cli/admin/utc_text.h"
+#include "cli/backup/backup_check.h"
 #include "cli/backup/bucket_store.h"
 #include "cli/backup/partition_walk.h"
-#include "cli/backup/restore.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"

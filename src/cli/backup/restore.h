@@ -35,7 +35,5 @@ struct RestoreOptions : KeyOptions {
 
 // Returns the exit code.
 int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options);
-// Checks a backup as `--check` does, but an empty one fails too. Returns the exit code.
-int RequireRestorable(const BackupFolder& folder, std::uint64_t number, std::size_t streams);
 
 }  // namespace meridian::cli
