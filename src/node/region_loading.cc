@@ -114,7 +114,7 @@ bool RegionLoading::IsBehind() const {
 
 local::LoadingDetails RegionLoading::Details() const {
   if (!Supports(formats_.known(), Capability::kLoadingOnReturn)) return {};
-  local::LoadingDetails details{.is_returning = is_returning_};
+  local::LoadingDetails details{.is_returning = is_returning_, .changes = changes_};
   lost_homes_.AddTo(details);
   return details;
 }
@@ -163,8 +163,17 @@ void RegionLoading::AskAll(Role role) {
   }
 }
 
+bool RegionLoading::IsLate(NodeId peer, const local::LoadingQuestion& question) {
+  auto& [nonce, changes] = latest_questions_[peer];
+  if (nonce == question.nonce && changes > question.details.changes) return true;
+  nonce = question.nonce;
+  changes = question.details.changes;
+  return false;
+}
+
 void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question,
                                std::uint32_t incarnation) {
+  if (IsLate({from.number}, question)) return;
   if (question.is_loading) {
     loading_peers_[{from.number}] = {now.monotonic, question.details.is_returning};
   } else {
@@ -336,6 +345,7 @@ bool RegionLoading::Settle(Moment now, bool is_filled, bool may_write,
   SettleReturn(now);
   Explain();
   if (was_loading != IsLoading()) {
+    ++changes_;
     if (was_loading) log_.Write(Severity::kInfo, "loading has ended; all requests are served");
     AskAll(Role::kNode);
     AskAll(Role::kGateway);

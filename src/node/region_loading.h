@@ -137,6 +137,8 @@ class RegionLoading final : public local::Part {
   bool HasServedWithoutSelf(crdt::PartitionKey key) const;
   bool LacksServingQuorum(crdt::PartitionKey key) const;
   void Explain();
+  // Whether the peer has sent a later question than this one. It notes the question otherwise.
+  bool IsLate(NodeId peer, const local::LoadingQuestion& question);
   local::LoadingDetails Details() const;
   void Enter(Moment now);
   void Prove();
@@ -175,6 +177,9 @@ class RegionLoading final : public local::Part {
   std::map<ProcessId, Peer> peers_;
   std::optional<local::LoadingAnswer> of_gateway_;
   std::map<NodeId, LoadingPeer> loading_peers_;
+  // This is the nonce and the number of changes in each peer's latest question.
+  std::map<NodeId, std::pair<std::uint64_t, std::uint32_t>> latest_questions_;
+  std::uint32_t changes_ = 0;
   std::string why_;
   std::vector<RequestTag> forcing_;
   Instant started_at_{};

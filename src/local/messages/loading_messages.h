@@ -27,12 +27,14 @@ struct LoadingDetails {
   bool has_disk = false;            // The sender is not loading after a start on an empty one.
   bool has_predecessor = false;     // The region had a life before the sender's disk.
   std::vector<NamespaceId> lost{};  // The region has once lost its copy of these databases.
+  // The sender has begun or ended loading so often since its start. This tells a late question.
+  std::uint32_t changes = 0;
 
   friend bool operator==(const LoadingDetails&, const LoadingDetails&) = default;
   bool empty() const { return *this == LoadingDetails{}; }
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(is_returning, has_given_up, incarnation, has_disk, has_predecessor, lost);
+    archive(is_returning, has_given_up, incarnation, has_disk, has_predecessor, lost, changes);
     if constexpr (Archive::is_loading::value) {
       codec::Require(incarnation <= kIncarnationTold, "no such life");
     }
