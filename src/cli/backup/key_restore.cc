@@ -202,14 +202,39 @@ class PartitionRestore {
     }
   }
 
+  // Returns the places of the fields that were saved as a count without a TTL, and have one now. No
+  // increment takes that away, whereas the put of a saved value does.
+  std::set<std::size_t> CountersWithNewTtl() {
+    std::vector<std::size_t> places;
+    CallCommands reads;
+    for (std::size_t i = 0; i < saved_.size(); ++i) {
+      const SavedValue& saved = saved_[i];
+      if (!saved.is_counter || saved.on.element == crdt::CounterElement() || !saved.other_half ||
+          saved.values.empty() || !saved_[*saved.other_half].values.empty() ||
+          present_[i].values.empty() || !present_[*saved.other_half].values.empty()) {
+        continue;
+      }
+      places.push_back(i);
+      reads.emplace_back(api::Get{{saved.on.space, saved.on.key, {}, saved.on.element}});
+    }
+    const CallAnswers fields = Send(reads);
+    std::set<std::size_t> timed;
+    for (std::size_t i = 0; i < places.size(); ++i) {
+      if (fields[i].expires_in_ms != 0) timed.insert(places[i]);
+    }
+    return timed;
+  }
+
   // Such a counter is deleted and written anew, and so is the value that is read together with it.
   // In a namespace that only grows, all amounts have one sign, so their sum is exact anyway.
   bool ClearCountersOutOfReach() {
     if (!rules_.overwrites || space_.target.grow_only) return false;
+    const std::set<std::size_t> timed = CountersWithNewTtl();
     CallCommands clears;
     for (std::size_t i = 0; i < saved_.size(); ++i) {
       const api::OnKey& on = saved_[i].on;
-      if (failures_.contains(on.key) || !IsOutOfReach(saved_[i], present_[i])) continue;
+      if (failures_.contains(on.key)) continue;
+      if (!timed.contains(i) && !IsOutOfReach(saved_[i], present_[i])) continue;
       clears.emplace_back(api::Clear{on, crdt::KindOf(on.element)});
       cleared_.emplace(on.key, on.element);
     }
