@@ -123,6 +123,32 @@ class RoundTripTest(SandboxTest):
         self.assertIn("2 rewritten, 2 unchanged", self.shell("meridian restore saved -n cache"))
         self.assertEqual(contents(region), wanted)
 
+    def test_a_counted_field_loses_a_ttl_that_it_got_after_the_backup(self) -> None:
+        self.sandbox()
+        region = self.connect(7131)
+        region.many([("HINCRBY", "account", "balance", 5), ("EXPIRE", "account", 9000)])
+        self.shell("meridian backup saved")
+        for later in (0, 2):
+            region("HEXPIRE", "account", 500, "FIELDS", 1, "balance")
+            region("HINCRBY", "account", "balance", later)
+            self.says("meridian restore saved -n cache --key account", 0, "1 rewritten")
+            self.assertEqual(region("HGET", "account", "balance"), b"5")
+            self.assertEqual(region("HTTL", "account", "FIELDS", 1, "balance").items, [-1])
+            self.assertGreater(region("TTL", "account"), 8000)
+        self.says("meridian restore saved -n cache --key account", 0, "0 rewritten, 1 unchanged")
+
+    def test_a_second_backup_brings_no_deleted_key_back_by_name(self) -> None:
+        self.sandbox()
+        region = self.connect(7131)
+        region.many([("SET", "gone", 1), ("SET", "kept", 1)])
+        self.shell("meridian backup early && redis-cli -p 7131 del gone && meridian backup late")
+        region = self.new_system("partitions: 32")
+        self.shell("meridian restore late && meridian restore late")
+        self.says("meridian restore early", 1, "deleted keys could return")
+        self.assertEqual(region("KEYS", "*").items, [b"kept"])
+        self.shell("meridian restore early --force")
+        self.assertEqual(region("GET", "gone"), b"1")
+
     def test_the_empty_key_comes_back_by_name(self) -> None:
         self.sandbox()
         region = self.connect(7131)

@@ -101,8 +101,8 @@ Result<Done> NoteInAuditLog(const topology::Region& region, const api::NoteResto
   return SendNote(NodeEndpointsOf(region), note);
 }
 
-std::set<std::string> NamespacesRewrittenSince(const topology::Topology& topology,
-                                               std::uint64_t time_ms) {
+std::set<std::string> RestoresLoggedSince(const topology::Topology& topology,
+                                          std::uint64_t time_ms) {
   const std::string path = "/events?limit=" + std::to_string(api::GetEvents::kLimitMax);
   std::set<std::string> details;
   for (const EndpointReply& reply : FetchFromAll(EndpointsOf(topology), {.path = path})) {
@@ -114,12 +114,7 @@ std::set<std::string> NamespacesRewrittenSince(const topology::Topology& topolog
         details.insert(event.value("detail", ""));
     }
   }
-  std::set<std::string> names;
-  for (const topology::Namespace& space : topology.namespaces) {
-    if (details.contains(api::ActionOf(api::NoteRestore{space.name})->detail))
-      names.insert(space.name);
-  }
-  return names;
+  return details;
 }
 
 Result<Done> NoteGoodBackup(const topology::Region& region, bool omits_homes) {

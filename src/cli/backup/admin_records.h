@@ -23,10 +23,10 @@ Result<std::size_t> RestoreRevocations(const topology::Region& region, const Tok
 // Has a node of the region log the note.
 Result<Done> NoteInAuditLog(const topology::Region& region, const api::NoteRestore& note);
 
-// Returns the namespaces that were restored by writes since then, as far as the processes that
-// answer have logged it.
-std::set<std::string> NamespacesRewrittenSince(const topology::Topology& topology,
-                                               std::uint64_t time_ms);
+// Returns the details of the restores since then, as far as the processes that answer have logged
+// them.
+std::set<std::string> RestoresLoggedSince(const topology::Topology& topology,
+                                          std::uint64_t time_ms);
 
 // Makes the backup the region's last good one, whose age its nodes report.
 Result<Done> NoteGoodBackup(const topology::Region& region, bool omits_homes);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "api/admin_event.h"
 #include "base/capability.h"
 #include "base/hash.h"
 #include "cli/backup/admin_records.h"
@@ -24,6 +25,7 @@ namespace {
 
 // The writes of another region's restore may be on their way.
 constexpr Duration kEarlierRestorePatience = std::chrono::seconds(30);
+constexpr const char* kFromDigest = ", from a backup with the digest ";
 
 // A system that was made anew from the same file has the same ids, and has deleted nothing. It is
 // known by the fact that no region has seen any of the saved writes.
@@ -67,6 +69,39 @@ void LogRestore(const topology::Region& region, const std::string& space) {
     Complain("the restore goes on without an entry in the audit log: " + noted.error().message);
 }
 
+std::string LoggedDetailOf(const std::string& note) {
+  return api::ActionOf(api::NoteRestore{note}).value_or(api::AdminAction{}).detail;
+}
+
+// The digest is the same for backups that hold the same versions of the namespace's placement.
+std::string NoteOfOrigin(const Manifest& manifest, const api::NamespaceMatch& match) {
+  std::uint64_t digest = 0;
+  for (const crdt::PartitionKey partition : manifest.Partitions()) {
+    if (partition.placement == match.saved.placement)
+      digest += manifest.RootOf(partition).value_or(manifest.began_ms);
+  }
+  return match.target.name + kFromDigest + std::to_string(digest);
+}
+
+// Values that are written by name do not merge with those of another backup, so what only one of
+// the two has as deleted would return. Returns the names of the namespaces that it takes out.
+std::string TakeOutRestored(const Manifest& manifest, const topology::Topology& target,
+                            api::RestorePlan& plan) {
+  const std::set<std::string> logged = RestoresLoggedSince(target, manifest.began_ms);
+  std::string names;
+  std::erase_if(plan.matches, [&](const api::NamespaceMatch& match) {
+    const std::string of_any = LoggedDetailOf(match.target.name + kFromDigest);
+    const std::string of_this = LoggedDetailOf(NoteOfOrigin(manifest, match));
+    const auto is_of_another = [&](const std::string& detail) {
+      return detail.starts_with(of_any) && detail != of_this;
+    };
+    if (std::ranges::none_of(logged, is_of_another)) return false;
+    names += (names.empty() ? "" : ", ") + match.target.name;
+    return true;
+  });
+  return names;
+}
+
 std::size_t BytesOfRows(const WholeKeys& rows) {
   std::size_t bytes = 0;
   for (const auto& [key, row] : rows) bytes += key.size() + Encode(row).size();
@@ -82,6 +117,8 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
   if (!session) return kExitUsage;
   for (const api::NamespaceMatch& match : plan.matches) {
     LogRestore(*target.FindRegion(plan.region), match.target.name);
+    if (!options.is_of_keys)
+      LogRestore(*target.FindRegion(plan.region), NoteOfOrigin(backup.manifest, match));
   }
   std::vector<crdt::PartitionKey> partitions = PartitionsToRestore(backup.manifest, plan);
   if (!options.key.empty()) {
@@ -113,6 +150,18 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
       figures.written + figures.equal + figures.left_deleted + figures.failed_keys == 0)
     return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
   return ReportWritten(figures);
+}
+
+int WriteRegion(const CommonOptions& common, const RestoreOptions& options,
+                const OpenBackup& backup, api::RestorePlan plan, const topology::Topology& target,
+                const RestoreLock& lock) {
+  const std::string left = options.forces ? "" : TakeOutRestored(backup.manifest, target, plan);
+  const int code = WriteValues(common, options, backup, plan, target, lock, true);
+  if (left.empty()) return code;
+  Complain("not restored, because a backup with other contents was written there by name: " + left +
+           ". Backups do not merge that way, so deleted keys could return. Accept that with "
+           "--force, or restore both into a system with their own topology and back that up");
+  return std::max<int>(code, kExitNo);
 }
 
 // Nodes of release 0.5 grant no leases.
@@ -148,7 +197,10 @@ int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
   Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
   backlog.is_possible |= !lock.gaps().empty();
   backlog.reasons += lock.gaps();
-  if (backlog.IsRuledOut()) return WriteValues(common, options, backup, plan, target, lock, true);
+  if (backlog.IsRuledOut()) {
+    return options.is_of_keys ? WriteValues(common, options, backup, plan, target, lock, true)
+                              : WriteRegion(common, options, backup, plan, target, lock);
+  }
   const std::string& region = target.FindRegion(plan.region)->name;
   if (!options.is_of_keys && !options.forces) {
     Complain("no value was written, because counters would count twice if " + region +
@@ -167,12 +219,13 @@ int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
 // unless the system had them already and the restore has added only the difference.
 Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan& plan,
                                const topology::Topology& target) {
-  const std::set<std::string> names = NamespacesRewrittenSince(target, backup.manifest.began_ms);
+  const std::set<std::string> logged = RestoresLoggedSince(target, backup.manifest.began_ms);
   for (const api::NamespaceMatch& match : plan.matches) {
     const auto file =
         std::ranges::find(backup.manifest.files, match.saved.placement,
                           [](const BackupFile& one) { return one.partition.placement; });
-    if (!names.contains(match.target.name) || file == backup.manifest.files.end()) continue;
+    if (!logged.contains(LoggedDetailOf(match.target.name)) || file == backup.manifest.files.end())
+      continue;
     FetchedFiles files(backup.folder);
     const auto seen = SeenByChain(files, SavedPartition::Of(backup.manifest, file->partition));
     if (!seen) return seen.failure();
