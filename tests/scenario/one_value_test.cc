@@ -120,6 +120,16 @@ TEST_P(OneValueTest, AnIncrementEndsWithItsValueAlsoAtAReplicaThatLacksIt) {
   }
 }
 
+TEST_P(OneValueTest, ACounterDoesNotTakeTheTtlOfANumberThatWasDeleted) {
+  regions_.Say(1, IsField() ? "HSET k n 5, HEXPIRE k 20 FIELDS 1 n" : "SET k 5, EXPIRE k 20");
+  regions_.Sync();
+  EXPECT_EQ(Ask(api::Delete{On()}).status, api::Status::kOk);
+  regions_.Sync();
+  Ask(api::Increment{OnCounter(), 100});
+  regions_.s.RunFor(std::chrono::seconds(21));
+  EXPECT_EQ(InRedis(), "100");
+}
+
 TEST_P(OneValueTest, TheHalvesCanBeAskedFor) {
   SetUpThree();
   api::OnKey value = On();

@@ -77,10 +77,12 @@ TEST_P(ListedSeedsTest, KeepThePromisesNow) {
     options.homes = false;
     for (std::string flag; text >> flag;) {
       ASSERT_TRUE(flag == "--cold" || flag == "--homes" || flag == "--redis" ||
-                  flag == "--failovers" || flag == "--crowds" || flag == "--nearest")
+                  flag == "--failovers" || flag == "--crowds" || flag == "--nearest" ||
+                  flag == "--returns")
           << line;
       if (flag == "--failovers") options = {.failovers = true};
       if (flag == "--nearest") options = {.nearest = true};
+      if (flag == "--returns") options = {.returns = true};
       if (flag == "--crowds") options.crowds = true;
       if (flag == "--cold") options.cold = true;
       if (flag == "--homes") options.homes = true;
