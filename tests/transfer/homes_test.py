@@ -274,6 +274,20 @@ class HomesTest(SandboxTest):
             self.assertIn("2-home.zst is damaged", self.shell(f"{first} {options}", 1))
         self.assertEqual(home("LLEN", "long"), 30_001)
 
+    def test_a_home_on_an_earlier_copy_of_its_disk_is_known_to_have_lost_writes(self) -> None:
+        self.with_home()
+        home = "redis-cli -p 7131 -n 2"
+        self.shell(f"{home} set early 1 && meridian dev down && cp -a home/data copy")
+        self.shell(f"meridian dev up && {home} incrby id 100 && meridian backup saved")
+        self.shell("meridian dev down && rm -r home/data && mv copy home/data && meridian dev up")
+        self.shell(f"for n in 1 2 3 4 5; do {home} set other$n 1; done")
+        self.says("meridian backup saved --keep 1", 2, "lost writes that backup 1 holds of jobs")
+        self.says("meridian restore saved", 1, "`--home queues --replace`")
+        self.shell("meridian restore saved --home queues --replace")
+        self.assertEqual(self.shell(f"{home} get id"), "100\n")
+        self.says("meridian restore saved", 0, "has lost nothing")
+        self.shell("meridian backup saved --keep 1")
+
     def test_the_sample_runs_a_job_across_regions_and_the_commands_know_its_home(self) -> None:
         self.addCleanup(self.shell, "meridian dev down --purge")
         self.assertIn("leave --topology out", self.shell("meridian dev up --home -t x.yaml", 2))

@@ -6,10 +6,12 @@
 #include <mutex>
 #include <utility>
 
+#include "base/capability.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/backup_upkeep.h"
 #include "cli/backup/bucket_store.h"
 #include "cli/backup/home_backup.h"
+#include "cli/backup/home_progress.h"
 #include "cli/backup/lost_data.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
@@ -45,6 +47,8 @@ Result<Done> BackUpHomes(const BackupFolder& folder, Manifest& manifest,
   const topology::Region& region = *topology.FindRegion(manifest.region);
   for (const topology::Placement& placement : topology.placements) {
     if (!IsHomeInUse(topology, placement) || !placement.replicas.contains(region.id)) continue;
+    std::optional<HomeProgress> progress = ProgressOfHome(topology, placement);
+    if (progress) manifest.description->progress.push_back(*std::move(progress));
     Result<SavedHome> saved = BackUpHome(folder, manifest.number, topology, region, placement);
     if (!saved) return saved.failure();
     manifest.description->homes.push_back(*std::move(saved));
@@ -148,6 +152,7 @@ Result<Done> DescribeBackup(Manifest& manifest, const topology::Topology& began_
     return Fail(ErrorCode::kIo, "what the region holds has changed meanwhile; run it again");
   }
   manifest.description->format = told->format;
+  if (!Supports(told->format, Capability::kClosingLostHomes)) manifest.description->progress = {};
   manifest.description->topology = now;
   if (!UsesCredentials(region)) return Done{};
   Result<std::optional<TokenIds>> revoked = RevocationsIn(region);

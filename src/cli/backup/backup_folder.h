@@ -72,16 +72,30 @@ struct SavedHome {
   }
 };
 
+// How far a home had come just before its snapshot (home_progress.h).
+struct HomeProgress {
+  PlacementId placement{};
+  std::uint64_t restores = 0;  // This is the serial of its last restore.
+  crdt::SeenVector seen{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(placement, restores, seen);
+  }
+};
+
 struct BackupDescription {
   topology::Topology topology;  // What the region went by when the last row had been read.
   Format format = kOldestFormat;
   std::map<crdt::PartitionKey, std::uint64_t> roots;
   std::vector<SavedHome> homes{};
+  std::vector<HomeProgress> progress{};  // This is stored from format 6 on.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(topology, format, roots);
     codec::Trailing(archive, homes);
+    codec::Trailing(archive, progress);
   }
 };
 

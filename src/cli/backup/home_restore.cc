@@ -12,6 +12,7 @@
 #include "cli/admin/home_links.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/home_backup.h"
+#include "cli/backup/home_progress.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/exit_codes.h"
@@ -185,6 +186,16 @@ int RestoreIfLost(const HomeRestoreTerms& terms, const SavedHome& home,
     Complain("home " + name + " is not restored yet: " + look.error().message +
              "\nstart the gateways, and run this again");
     return kExitMaybe;
+  }
+  const std::optional<HomeProgress> progress =
+      ProgressOfHome(terms.target, *terms.target.FindPlacement(matches.front().target.placement));
+  if (progress && HasKeys(home) &&
+      HasGoneBack(*terms.manifest.description, home.placement, *progress)) {
+    Complain("home " + name +
+             " is not restored: it lacks writes that the backup holds, as on an earlier copy of "
+             "its disks. To replace its keys, repeat this command with `--home " +
+             name + " --replace`");
+    return kExitNo;
   }
   KeepLost(matches, home, *look);
   if (matches.empty()) return ReportIntact(name, home);

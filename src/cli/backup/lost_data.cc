@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cli/backup/home_progress.h"
+
 namespace meridian::cli {
 namespace {
 
@@ -29,7 +31,12 @@ bool IsDatabaseLost(const Manifest& earlier, const Manifest& later,
                     const topology::Namespace& space) {
   const auto before = SavedStateOf(earlier, space);
   const auto now = SavedStateOf(later, space);
-  return before && now && before->keys != 0 && before->birth != now->birth;
+  if (!before || !now || before->keys == 0) return false;
+  return before->birth != now->birth ||
+         std::ranges::any_of(later.description->progress, [&](const HomeProgress& home) {
+           return home.placement == space.placement &&
+                  HasGoneBack(*earlier.description, home.placement, home);
+         });
 }
 
 }  // namespace

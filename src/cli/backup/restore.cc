@@ -226,7 +226,8 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
   if (const SavedHome* const home = NamedHome(backup.manifest, backup.saved, options))
     return RestoreHome(common, options, backup, *home);
   if (!options.home.empty())
-    return Complain("the backup holds no home " + options.home + "; --check lists them"),
+    return Complain("the backup holds no home " + options.home +
+                    "; --check lists its homes, and --backup N takes an earlier one"),
            kExitUsage;
   if (options.replaces)
     return Complain("--replace requires --home, or a --namespace of a saved home"), kExitUsage;
