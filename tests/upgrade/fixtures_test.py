@@ -328,16 +328,16 @@ class BackupOf05(BackupTest):
         self.assert_chain_continues()
         self.system.stop(*self.system.processes)
 
+
+class BackupOf03(BackupOf05):
+    release = RELEASES["0.3"]
+
     def test_it_restores_into_another_partition_count(self):
         self.start_empty_system(partitions=32)
         self.await_newest_format()
         self.meridian("restore", "backup")
         self.assert_restored()
         self.system.stop(*self.system.processes)
-
-
-class BackupOf03(BackupOf05):
-    release = RELEASES["0.3"]
 
 
 class BackupOf04(BackupOf03):

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
+#include "base/capability.h"
 #include "base/hash.h"
 #include "cli/backup/folder_store.h"
 #include "io/archive/sealed_file.h"
@@ -14,8 +15,15 @@ namespace meridian::cli {
 namespace {
 
 constexpr std::uint8_t kDescribedManifestVersion = 2;
+// It has the same fields, and keeps out release 0.5, which cannot decode all rows of format 6.
+constexpr std::uint8_t kFormat6ManifestVersion = 3;
 
 constexpr const char* kRevocationsFile = "revocations";
+
+std::uint8_t ManifestVersionFor(Format format) {
+  if (Supports(format, Capability::kCommutingUpdates)) return kFormat6ManifestVersion;
+  return format > kOldestFormat ? kDescribedManifestVersion : kBackupVersion;
+}
 
 bool IsNameOfBackups(std::string_view name) {
   const auto strip = [&](std::string_view suffix) {
@@ -188,9 +196,10 @@ Result<Manifest> BackupFolder::Open(std::uint64_t number) const {
   }
   if (!*read) return MissingFile(PathOf(NameIn(number, kManifestFile)));
   const Bytes& content = **read;
-  const bool is_described = static_cast<std::uint8_t>(content.front()) != kBackupVersion;
-  Result<Manifest> manifest =
-      DecodeVersioned<Manifest>(is_described ? kDescribedManifestVersion : kBackupVersion, content);
+  const std::uint8_t version = std::clamp(static_cast<std::uint8_t>(content.front()),
+                                          kBackupVersion, kFormat6ManifestVersion);
+  const bool is_described = version != kBackupVersion;
+  Result<Manifest> manifest = DecodeVersioned<Manifest>(version, content);
   if (!manifest) return manifest;
   auto description = ReadCompanion<BackupDescription>(
       NameIn(number, kDescriptionFile), HashOf(content), is_described || is_encrypted_);
@@ -217,9 +226,7 @@ Result<Done> BackupFolder::RequireFilesOf(const Manifest& manifest) const {
 }
 
 Result<Done> BackupFolder::Complete(const Manifest& manifest) const {
-  const bool is_finalized = manifest.description->format > kOldestFormat;
-  const Bytes content =
-      EncodeVersioned(is_finalized ? kDescribedManifestVersion : kBackupVersion, manifest);
+  const Bytes content = EncodeVersioned(ManifestVersionFor(manifest.description->format), manifest);
   const auto write_companion = [&](const char* file, const auto& companion) {
     return WriteWithChecksum(
         NameIn(manifest.number, file),

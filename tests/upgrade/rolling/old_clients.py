@@ -131,3 +131,8 @@ def check_backups(system: System, old: Path, new: Path) -> None:
     require([line.split()[-1] for line in listed] == ["full", "incremental"],
             f"the new command line should continue the old chain, but lists {listed}")
     system.meridian(new, "restore", "backup", "--check")
+    for option in ("--check", "--namespace=latest"):
+        done = system.try_meridian(old, "restore", "backup", option)
+        require(done.returncode != 0 and "is newer than" in done.stderr,
+                f"the old `restore {option}` should refuse a new backup, but exited with "
+                f"{done.returncode}: {done.stdout}{done.stderr}")
