@@ -60,7 +60,9 @@ class ReturnRun {
     faults_.Start();
     for (const ProcessId node : cluster_.nodes()) booted_at_[node] = cluster_.at(node).Now().wall;
     cluster_.StartAll();
-    if (seed % 3 == 0) {
+    // With the other origin, an empty disk knows the format without being told, as no real one
+    // does.
+    if (seed % 3 == 0 && cluster_options_.origin == Origin::kNew) {
       workload_.KeepToHome({1});
       done_ += "; r1 writes no merged data";
     }

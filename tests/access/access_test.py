@@ -95,7 +95,7 @@ class AccessTest(SandboxTest):
         self.assertIn("at 4 of 4", self.shell(f"meridian credentials revoke {WEB}"))
         for name in ("us-east-1", "us-east-gw-1", "eu-west-gw-1"):
             self.shell(f"meridian dev kill {name}")
-        for name, port, line in (("us-east-gw-1", 7109, "meridian-gateway"),
+        for name, port, line in (("us-east-gw-1", 7107, "meridian-gateway"),
                                  ("us-east-1", 7101, "meridiand --data empty")):
             self.start(f"{line} --topology topology.yaml --name {name} "
                        f"--credentials home/credentials/{name}.keys", f"{name}.log")
@@ -104,13 +104,13 @@ class AccessTest(SandboxTest):
             eventually(lambda port=port: self.ask(self.https(port), good)[0] == 200)
         for path, method in (("/kv/cart", "PUT"), ("/hot", "GET"), ("/events", "GET")):
             status, body = self.ask(self.https(7101), leaked, path, method,
-                                    "milk" if method == "PUT" else None)
+                                    '{"value": "milk"}' if method == "PUT" else None)
             self.assertEqual((status, "which tokens are revoked" in body), (503, True), body)
         self.assertRaisesRegex(OSError, "LOADING", self.login, 7131, leaked)
 
         self.shell("meridian dev restart eu-west-gw-1")
         answers = set()
-        for port in (7101, 7109):
+        for port in (7101, 7107):
             eventually(lambda port=port: answers.add(
                 status := self.ask(self.https(port), leaked, "/events")[0]) or status == 401)
             eventually(lambda port=port: self.ask(self.https(port), good, "/events")[0] == 200)

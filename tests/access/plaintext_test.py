@@ -71,8 +71,8 @@ class PlaintextTest(SandboxTest):
         self.assertEqual(self.status("/metrics", {"Accept-Encoding": "gzip"} | foreign), 200)
         for path in ("/health", "/ready", "/ready/node"):
             self.assertEqual(self.status(path, browser | foreign), 200, path)
-        for path in ("/upgrade/finalize", "/region/admit", "/region/rescue", "/repair", "/audit",
-                     "/at/us-east-1/region/admit"):
+        for path in ("/upgrade/finalize", "/region/admit", "/region/rescue", "/audit",
+                     "/repair?region=us-east", "/at/us-east-1/region/admit"):
             self.assertEqual(self.status(path, {"Origin": "https://app.example.com"}, "POST"), 403,
                              path)
 

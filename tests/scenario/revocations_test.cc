@@ -89,10 +89,10 @@ TEST_F(RevocationsTest, SurvivesAPowerCutEverywhereRightAfterItsAnswer) {
 TEST(RevocationsAtAStartTest, EachProcessOfAWipedRegionHasThemOnceItKnowsTheFormat) {
   ClusterOptions options;
   options.topology = MakeTopology({.partition_bits = 4});
-  options.origin = Origin::kFinalized;
+  options.origin = Origin::kNew;
   Scenario s(options);
   const std::string id = api::TokenIdFrom("leaked");
-  s.RunFor(std::chrono::seconds(3));
+  s.RunFor(std::chrono::seconds(10));
   ASSERT_EQ(s.Ask(Scenario::Node(2, 1), api::RevokeToken{id}).status, api::Status::kOk);
   s.RunFor(std::chrono::seconds(2));
   const std::vector<ProcessId> region = {Scenario::Node(1, 1), Scenario::Node(1, 2),

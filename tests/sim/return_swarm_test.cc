@@ -19,8 +19,8 @@ RunReport RunWithReturns(std::uint64_t seed, Plant plant = Plant::kNothing) {
   return RunSeed(seed, options);
 }
 
-bool IsFoundByReturns(Plant plant, const std::string& words, std::uint64_t step = 1) {
-  for (std::uint64_t seed = step; seed <= 60 * step; seed += step) {
+bool IsFoundByReturns(Plant plant, const std::string& words) {
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     for (const std::string& violation : RunWithReturns(seed, plant).violations) {
       if (violation.find(words) != std::string::npos) return true;
     }
@@ -57,9 +57,16 @@ TEST(PlantedBugsInReturnsTest, ALostHomeThatServesEmptyIsFound) {
   EXPECT_TRUE(IsFoundByReturns(Plant::kOpenLostHomes, "given twice: invoice"));
 }
 
-// In every third run, nothing but the record of who has held the home tells of its region.
+// In these runs, nothing but the record of who has held the home tells of its region.
 TEST(PlantedBugsInReturnsTest, ItIsFoundInARegionThatWritesNoMergedData) {
-  EXPECT_TRUE(IsFoundByReturns(Plant::kOpenLostHomes, "given twice: invoice", 3));
+  for (std::uint64_t seed = 3; seed <= 180; seed += 3) {
+    const RunReport report = RunWithReturns(seed, Plant::kOpenLostHomes);
+    if (report.violations.empty() || report.drawn.find("no merged data") == std::string::npos)
+      continue;
+    EXPECT_THAT(report.violations, testing::Contains(testing::HasSubstr("given twice: invoice")));
+    return;
+  }
+  ADD_FAILURE() << "no seed has found it";
 }
 
 }  // namespace
