@@ -19,8 +19,8 @@ RunReport RunWithReturns(std::uint64_t seed, Plant plant = Plant::kNothing) {
   return RunSeed(seed, options);
 }
 
-bool IsFoundByReturns(Plant plant, const std::string& words) {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+bool IsFoundByReturns(Plant plant, const std::string& words, std::uint64_t first_seed = 1) {
+  for (std::uint64_t seed = first_seed; seed <= 60; ++seed) {
     for (const std::string& violation : RunWithReturns(seed, plant).violations) {
       if (violation.find(words) != std::string::npos) return true;
     }
@@ -50,7 +50,7 @@ TEST(PlantedBugsInReturnsTest, ARegionThatServesBeforeItHasCaughtUpIsFound) {
 }
 
 TEST(PlantedBugsInReturnsTest, AnIncarnationThatIsUsedAgainIsFound) {
-  EXPECT_TRUE(IsFoundByReturns(Plant::kMintUnasked, "names two versions"));
+  EXPECT_TRUE(IsFoundByReturns(Plant::kMintUnasked, "names two versions", 13));
 }
 
 TEST(PlantedBugsInReturnsTest, ALostHomeThatServesEmptyIsFound) {
