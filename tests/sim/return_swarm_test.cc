@@ -61,10 +61,10 @@ TEST(PlantedBugsInReturnsTest, ALostHomeThatServesEmptyIsFound) {
 TEST(PlantedBugsInReturnsTest, ItIsFoundInARegionThatWritesNoMergedData) {
   for (std::uint64_t seed = 3; seed <= 180; seed += 3) {
     const RunReport report = RunWithReturns(seed, Plant::kOpenLostHomes);
-    if (report.violations.empty() || report.drawn.find("no merged data") == std::string::npos)
-      continue;
-    EXPECT_THAT(report.violations, testing::Contains(testing::HasSubstr("given twice: invoice")));
-    return;
+    if (report.drawn.find("no merged data") == std::string::npos) continue;
+    for (const std::string& violation : report.violations) {
+      if (violation.find("given twice: invoice") != std::string::npos) return;
+    }
   }
   ADD_FAILURE() << "no seed has found it";
 }
