@@ -133,7 +133,7 @@ class RoundTripTest(SandboxTest):
             region("HINCRBY", "account", "balance", later)
             self.says("meridian restore saved -n cache --key account", 0, "1 rewritten")
             self.assertEqual(region("HGET", "account", "balance"), b"5")
-            self.assertEqual(region("HTTL", "account", "FIELDS", 1, "balance").items, [-1])
+            self.assertEqual(region("HTTL", "account", "FIELDS", 1, "balance").items, (-1,))
             self.assertGreater(region("TTL", "account"), 8000)
         self.says("meridian restore saved -n cache --key account", 0, "0 rewritten, 1 unchanged")
 
@@ -145,7 +145,7 @@ class RoundTripTest(SandboxTest):
         region = self.new_system("partitions: 32")
         self.shell("meridian restore late && meridian restore late")
         self.says("meridian restore early", 1, "deleted keys could return")
-        self.assertEqual(region("KEYS", "*").items, [b"kept"])
+        self.assertEqual(region("KEYS", "*").items, (b"kept",))
         self.shell("meridian restore early --force")
         self.assertEqual(region("GET", "gone"), b"1")
 
@@ -359,6 +359,9 @@ class CoverageTest(SandboxTest):
 
         self.shell("meridian dev cut us-east eu-west && meridian put bag tea -n cache -r eu-west")
         self.says(f"{export} --db 0", 1, "us-east lacks 1 ")
+        redis("SET", "bag", "salt")
+        self.says("meridian import redis://127.0.0.1:7390/0 --db 0", 2, "us-east lacks 1 ")
+        self.assertEqual(self.connect(7131)("EXISTS", "bag"), 0)
 
     def test_one_wiped_disk_among_others_is_a_loss_too(self):
         text = topology_text("test", None, region_of("us-east", 7100, 2, gateways=0),
