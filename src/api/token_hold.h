@@ -23,6 +23,8 @@ inline bool IsForRepairs(const Command& command) {
   if (admin == nullptr) return false;
   const auto* const for_log = std::get_if<AdminLogCommand>(admin);
   if (for_log != nullptr) return !std::holds_alternative<GetEvents>(*for_log);
+  // A restore finds the replicas of each partition with this.
+  if (const auto* const read = std::get_if<ReadRootedBackup>(admin)) return !read->with_rows;
   const auto is_one_of = [&]<class... Repairs>() {
     return (std::holds_alternative<Repairs>(*admin) || ...);
   };

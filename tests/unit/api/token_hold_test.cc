@@ -15,6 +15,14 @@ TEST(TokenHoldTest, AnOperatorWaitsOnlyAtFirst) {
   }
 }
 
+TEST(TokenHoldTest, ARestoreFindsTheReplicasButReadsNoRows) {
+  ReadRootedBackup read;
+  for (const bool with_rows : {false, true}) {
+    read.with_rows = with_rows;
+    EXPECT_EQ(IsHeld(read, TokenHold::kAllButRepairs), with_rows);
+  }
+}
+
 TEST(TokenHoldTest, KeysAndEventsWaitUntilTheRevocationsAreKnown) {
   for (const Command& command : std::initializer_list<Command>{
            Get{}, Put{}, ListKeys{}, GetCopy{}, GetHotKeys{}, GetEvents{}, ReadBackup{}}) {
