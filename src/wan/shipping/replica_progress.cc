@@ -73,7 +73,9 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
   const bool has_restarted = before.incarnation != 0 && !is_same_start;
   if (!has_restarted) gateways_ = report.gateways;
   // In another view it may not know yet which partitions it is to answer for.
-  if (same_view || !is_same_start) reports.asked_at = same_view ? asked_at : Instant{};
+  if (!is_same_start) reports.asked_at = {};
+  // The answer to a late order is new all the same, and must not make the node look silent.
+  if (same_view) reports.asked_at = std::max(reports.asked_at, asked_at);
   reports.hinted = report.hinted;
   reports.p99 = Duration(report.p99_us);
   reports.clock_ms = report.clock_ms;

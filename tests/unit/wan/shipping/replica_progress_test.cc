@@ -178,6 +178,13 @@ TEST_F(ReplicaProgressTest, ALateReportOfAnEarlierStartTakesNothingBack) {
   EXPECT_EQ(view.Union(kFirstPartition), Seen(kA, 1, 9));
 }
 
+TEST_F(ReplicaProgressTest, TheAnswerToALateOrderDoesNotMakeANodeLookSilent) {
+  constexpr std::uint64_t kSecond = 1'000'000;
+  view.OnReport({1}, {1, 0, 1, {1}, {{kFirstPartition, Seen(kA, 1, 5)}}, 9 * kSecond});
+  view.OnReport({1}, {1, 1, 2, {1}, {{kFirstPartition, Seen(kA, 1, 9)}}, 2 * kSecond});
+  EXPECT_EQ(view.LiveUnion(kFirstPartition), Seen(kA, 1, 9));
+}
+
 // Node 4 takes the place of node 3.
 TEST_F(ReplicaProgressTest, WhatComesWhileAPartitionMovesIsHeldWhenBothLayoutsHoldIt) {
   for (const std::uint32_t node : {1U, 3U}) Report(node, 5);
