@@ -23,6 +23,17 @@ constexpr std::uint64_t kLockPauseMsMax = 500;
 // The client begins so many at once, so none of them waits for another.
 constexpr std::ptrdiff_t kCommandsPerCheck = 1024;
 
+// The replies are in the order of the regions and their nodes.
+std::vector<EndpointReply> SendToAllNodes(const std::vector<const topology::Region*>& regions,
+                                          const api::LeaseRequest& request) {
+  std::vector<Endpoint> nodes;
+  for (const topology::Region* const region : regions) {
+    for (const topology::Node& node : region->nodes) nodes.push_back({node.name, node.http});
+  }
+  const Bytes note = api::EncodeCommand(api::LeaseNoteOf(request));
+  return FetchFromAll(nodes, {"POST", "/backup", {"Content-Type: application/octet-stream"}, note});
+}
+
 }  // namespace
 
 Result<std::unique_ptr<RestoreLock>> RestoreLock::Take(const topology::Topology& topology,
@@ -42,19 +53,16 @@ Result<std::unique_ptr<RestoreLock>> RestoreLock::Take(const topology::Topology&
 RestoreLock::~RestoreLock() {
   stop_.set_value();
   if (renewals_.valid()) renewals_.wait();
-  Ask(locked_, /*releases=*/true);
+  Release(locked_);
 }
 
-RestoreLock::Round RestoreLock::Ask(const Regions& regions, bool releases) const {
+void RestoreLock::Release(const Regions& regions) const {
+  SendToAllNodes(regions, {request_.space, request_.holder, /*releases=*/true});
+}
+
+RestoreLock::Round RestoreLock::Ask(const Regions& regions) const {
   Round round{.usable_until = io::Now().wall + api::kRestoreLease - kLeaseMargin};
-  std::vector<Endpoint> nodes;
-  for (const topology::Region* const region : regions) {
-    for (const topology::Node& node : region->nodes) nodes.push_back({node.name, node.http});
-  }
-  const Bytes note =
-      api::EncodeCommand(api::LeaseNoteOf({request_.space, request_.holder, releases}));
-  const std::vector<EndpointReply> replies =
-      FetchFromAll(nodes, {"POST", "/backup", {"Content-Type: application/octet-stream"}, note});
+  const std::vector<EndpointReply> replies = SendToAllNodes(regions, request_);
   auto end = replies.begin();
   for (const topology::Region* const region : regions) {
     const auto begin = std::exchange(end, end + std::ssize(region->nodes));
@@ -74,18 +82,18 @@ RestoreLock::Round RestoreLock::Ask(const Regions& regions, bool releases) const
 // Rivals that have each got a part give it back, and try again at different times.
 void RestoreLock::Acquire(const Regions& regions) {
   Random random(request_.holder);
-  Round round = Ask(regions, false);
+  Round round = Ask(regions);
   if (round.is_contested) Complain("waiting for another restore");
   while (round.is_contested) {
-    Ask(regions, /*releases=*/true);
+    Release(regions);
     io::SleepFor(std::chrono::milliseconds(1 + random.Below(kLockPauseMsMax)));
-    round = Ask(regions, false);
+    round = Ask(regions);
   }
   if (round.granted.size() != regions.size()) {
     Regions others = regions;
     std::erase_if(others,
                   [&](const auto* one) { return std::ranges::count(round.granted, one) != 0; });
-    Ask(others, /*releases=*/true);
+    Release(others);
   }
   locked_ = std::move(round.granted);
   gaps_ = std::move(round.gaps);
@@ -95,7 +103,7 @@ void RestoreLock::Acquire(const Regions& regions) {
 // A lease that has been granted anew after a pause proves nothing about the time in between.
 void RestoreLock::RenewUntil(const std::future<void>& stop) {
   while (stop.wait_for(kRenewalPeriod) == std::future_status::timeout && Confirm()) {
-    const Round round = Ask(locked_, false);
+    const Round round = Ask(locked_);
     const std::scoped_lock lock(mutex_);
     if (round.is_contested || io::Now().wall >= usable_until_) {
       usable_until_ = {};

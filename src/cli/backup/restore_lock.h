@@ -44,7 +44,8 @@ class RestoreLock {
   };
 
   explicit RestoreLock(api::LeaseRequest request) : request_(std::move(request)) {}
-  Round Ask(const Regions& regions, bool releases) const;
+  Round Ask(const Regions& regions) const;
+  void Release(const Regions& regions) const;
   void Acquire(const Regions& regions);
   void RenewUntil(const std::future<void>& stop);
 
