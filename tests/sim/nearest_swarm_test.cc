@@ -32,7 +32,7 @@ TEST(PlantedBugsInNearestReadsTest, ACopyThatLacksTheConnectionsWriteIsFound) {
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatLacksTheConnectionsWriteIsFound) {
-  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoEntries, "unseen write: ", 40));
+  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoEntries, "unseen write: ", 9));
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatIsTooFarBehindIsFound) {
