@@ -136,6 +136,23 @@ TEST_P(CommutingUpdatesTest, ACountEndsWithATtlThatItsRegionHeardOfLate) {
   }
 }
 
+// The second round begins after a delete that both regions know, so both use its era.
+TEST_P(CommutingUpdatesTest, APlainCounterThatBeganAfterAnUnheardTtlKeepsItsIncrements) {
+  const api::OnKey counter = RedisRegions::On(crdt::CounterElement());
+  for (int round = 0; round < 2; ++round) {
+    regions_.Isolate();
+    regions_.Ask(1, api::Increment{counter, 100});
+    regions_.Ask(1, api::Expire{RedisRegions::On(), 2000, {}, api::Kind::kCounter});
+    regions_.s.RunFor(seconds(3));
+    for (int i = 0; i < 2; ++i) regions_.Ask(2, api::Increment{counter, 1});
+    EXPECT_EQ(regions_.Say(2, "INCR k"), "3");
+    regions_.Sync();
+    ExpectEverywhere("GET k", "3");
+    regions_.Ask(1, api::Clear{counter, api::Kind::kCounter});
+    regions_.Sync();
+  }
+}
+
 TEST_P(CommutingUpdatesTest, ACountEndsAlthoughItsTimerWasDroppedForLaterOnes) {
   regions_.Say(1, "INCR k");
   regions_.Sync();
