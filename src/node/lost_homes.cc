@@ -10,8 +10,6 @@ namespace {
 
 constexpr ByteView kLostHomesKey = "lost_homes";
 constexpr std::uint8_t kLostHomesVersion = 1;
-// A process that knows the system's format tells it to one that does not within this time.
-constexpr Duration kFormatIsToldWithin = std::chrono::seconds(3);
 
 }  // namespace
 
@@ -30,11 +28,7 @@ void LostHomes::Store() {
   turn_.Put(Column::kMeta, Bytes(kLostHomesKey), EncodeVersioned(kLostHomesVersion, record_));
 }
 
-void LostHomes::OnRemembered(Instant now) {
-  remembered_until_ = now + kFormatIsToldWithin;
-}
-
-void LostHomes::OnEarlierWrite() {
+void LostHomes::OnEarlierLife() {
   if (record_.is_blank && !std::exchange(record_.has_predecessor, true)) has_news_ = true;
 }
 
@@ -92,9 +86,8 @@ bool LostHomes::IsLost(const topology::Placement& home, const IsEmpty& is_empty)
          (home.HasLog() || is_empty(key));
 }
 
-void LostHomes::Settle(Instant now, Format format, const IsEmpty& is_empty) {
+void LostHomes::Settle(Format format, const IsEmpty& is_empty) {
   if (!record_.is_blank || !Supports(format, Capability::kClosingLostHomes)) return;
-  if (now < remembered_until_) OnEarlierWrite();
   if (!ring_.IsKnown()) return;
   for (const topology::Placement& home : ring_.topology().placements) {
     const bool had_life = Holds(home) && (record_.has_predecessor || IsOnRecord(home));

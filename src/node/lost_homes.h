@@ -38,19 +38,22 @@ class LostHomes {
   // Call this before Start. The gossip must outlive this object.
   void UseRecordsOf(local::AdminGossip& gossip) { gossip_ = &gossip; }
   void Start(bool is_empty);
-  // A process of this region remembers the node. A system that is only beginning may have been
-  // set up twice, so this counts only if the system turns out to have a format already.
-  void OnRemembered(Instant now);
-  // Somebody holds a write of this node that its disk has not made.
-  void OnEarlierWrite();
+  // Somebody holds a write that this disk has not made, a gateway has seen this node loaded, or a
+  // peer that has loaded remembers it. That it had merely started does not count, for a region
+  // that has never loaded has never served.
+  void OnEarlierLife();
   void Take(NodeId peer, const local::LoadingDetails& details);
   void AddTo(local::LoadingDetails& details) const;
 
   // Whether it started on an empty disk, and has not finished loading since.
   bool is_blank() const { return record_.is_blank; }
+  // Whether the node may tell others that it has loaded, once what it has written is durable.
+  bool HasLoaded() const {
+    return !stored_.is_blank && ring_.Supports(Capability::kClosingLostHomes);
+  }
   bool HasWork() const { return record_.is_blank || record_ != stored_; }
   // Call this at the end of each turn while there is work. `format` is the system's.
-  void Settle(Instant now, Format format, const IsEmpty& is_empty);
+  void Settle(Format format, const IsEmpty& is_empty);
   void EndLoading() { record_.is_blank = false; }
   void Store();
   // Publishes which homes this node holds. Call this at the end of each turn, after Store.
@@ -85,7 +88,6 @@ class LostHomes {
   local::AdminGossip* gossip_ = nullptr;
   Record record_;
   Record stored_;
-  Instant remembered_until_{};
   std::set<NodeId> with_disks_;
   std::optional<BatchId> loaded_by_;  // With this batch, the disk says that it has loaded.
   std::optional<std::uint64_t> announced_view_;

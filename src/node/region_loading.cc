@@ -333,7 +333,7 @@ void RegionLoading::Explain() {
 // doubt only once the node is filled, and until then they are asked again.
 bool RegionLoading::Settle(Moment now, bool is_filled, bool may_write,
                            const LostHomes::IsEmpty& is_empty) {
-  if (has_begun_) lost_homes_.Settle(now.monotonic, formats_.known(), is_empty);
+  if (has_begun_) lost_homes_.Settle(formats_.known(), is_empty);
   if (lost_homes_.TakeNews()) AskAll(Role::kNode);
   if (doubt_ == Doubt::kRows || return_.is_open()) JudgeVouchers();
   const bool is_complete = has_begun_ && is_filled;

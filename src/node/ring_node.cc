@@ -112,7 +112,7 @@ void RingNode::BeginWhenJudged(Moment now) {
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
   if (!loading_.OnAnswer(now, from, answer)) return;
-  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierWrite();
+  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierLife();
   if (begun_) {
     disk_check_.OnUsed(answer.details.incarnation, may_have_shared_);
   } else if (loading_.IsInDoubt()) {
@@ -127,7 +127,7 @@ void RingNode::OnFirstOrder(Moment now, const local::FeedOrder& order) {
   const auto used = static_cast<std::uint32_t>(
       std::min<std::uint64_t>(order.incarnation, local::kIncarnationTold));
   known_to_gateways_ = std::max(known_to_gateways_, used);
-  if (order.since != 0 && disk_check_.is_empty()) loading_.lost_homes().OnRemembered(now.monotonic);
+  if (order.had_loaded.is_set) loading_.lost_homes().OnEarlierLife();
   if (begun_) disk_check_.OnUsed(used, false);
   BeginWhenJudged(now);
 }

@@ -134,11 +134,12 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
 void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order) {
   last_words_.OnOrder(gateway, order);
   if (order.incarnation == 0) admin_log_.gossip().Greet(gateway);
-  wan::GatewayFeed::News news;
+  wan::GatewayFeed::News news{};
   news.hinted = replica_.open_votes().CastBefore(now.monotonic - kReportPatience);
   for (const auto& [key, rows] : hints_.partitions()) news.hinted.push_back(key);
   news.p99 = meter_.RecentP99(now.monotonic);
   news.refills = refill_.Report(now);
+  news.has_loaded = loading_.lost_homes().HasLoaded();
   feed_.OnOrder(now, gateway, order, news);
   // A gateway takes a node for healthy unless it has heard otherwise lately.
   if (health().fitness() > Fitness::kSlow && ring_.Supports(Capability::kHealthNotices))
@@ -182,12 +183,12 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
         admin_log_.gossip().Greet(from);
         std::vector<Actor> unlogged = ordering_.voter().Actors();
         for (const auto& [writer, versions] : hints_.writers()) unlogged.push_back(writer);
-        disk_check_.OnAsk(node, m, unlogged);
+        disk_check_.OnAsk(node, m, unlogged, loading_.lost_homes().HasLoaded());
       },
       [=, this](const local::DiskKnown& m) {
         // The first mark says only that the node has started.
-        if (m.mark > 1 && disk_check_.is_empty() && disk_check_.Awaits(node))
-          loading_.lost_homes().OnRemembered(now.monotonic);
+        if (m.has_loaded.is_set && m.mark > 1 && disk_check_.is_empty() && disk_check_.Awaits(node))
+          loading_.lost_homes().OnEarlierLife();
         disk_check_.OnKnown(now, node, m);
         BeginWhenJudged(now);
       },

@@ -118,6 +118,35 @@ TEST(LostHomesTest, WithoutTheirRecordItWouldBeginEmpty) {
   EXPECT_EQ(h.Say(h.In(2), {"INCR", "invoice"}), "1");
 }
 
+TEST(LostHomesTest, ADiskThatIsLostBeforeItsRegionHasEverLoadedClosesNothing) {
+  Scenario s(NewSystemWithHome());
+  // It begins once more, and then loads until all of its nodes are up.
+  for (const ProcessId gateway : s.cluster().gateways()) s.Crash(gateway);
+  for (const ProcessId node : s.cluster().nodes()) s.Crash(node);
+  for (const ProcessId node : s.cluster().nodes()) s.LoseDisk(node);
+  for (const ProcessId gateway : s.cluster().gateways()) s.Restart(gateway);
+  for (const ProcessId node : s.cluster().nodes()) {
+    if (node != Scenario::Node(3, 1)) s.Restart(node);
+  }
+  s.RunFor(std::chrono::seconds(3));
+  for (const bool loses_disk : {false, true}) {
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      ASSERT_THAT(s.Status(Scenario::Node(1, node)), testing::HasSubstr("why_loading"));
+      s.Crash(Scenario::Node(1, node));
+      if (loses_disk) s.LoseDisk(Scenario::Node(1, node));
+      s.Restart(Scenario::Node(1, node));
+      s.RunFor(std::chrono::seconds(3));
+    }
+  }
+  s.Restart(Scenario::Node(3, 1));
+  s.RunFor(std::chrono::seconds(10));
+  for (std::uint32_t node = 1; node <= 3; ++node) {
+    EXPECT_THAT(s.Status(Scenario::Node(1, node)),
+                testing::Not(testing::AnyOf(testing::HasSubstr("why_loading"),
+                                            testing::HasSubstr("closed until"))));
+  }
+}
+
 TEST(LostHomesTest, ANodeThatIsReplacedLaterKeepsItClosed) {
   LostHome h(Survives::kUnset);
   h.WriteBothKinds();

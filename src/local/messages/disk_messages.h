@@ -11,6 +11,7 @@
 
 #include "base/codec.h"
 #include "local/messages/message.h"
+#include "local/messages/trailing_flag.h"
 
 namespace meridian::local {
 
@@ -41,10 +42,12 @@ struct DiskKnown {
   std::uint32_t incarnation = 0;  // the highest ever heard of, those asked for apart; 0: none
   std::uint64_t mark = 0;         // likewise
   bool empty = false;             // the sender itself holds nothing at all
+  TrailingFlag has_loaded{};      // The sender's disk is not an empty one that is still loading.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(nonce, incarnation, mark, empty);
+    codec::Trailing(archive, has_loaded);
     if constexpr (Archive::is_loading::value) {
       codec::Require(incarnation <= kIncarnationTold && mark <= kMarkTold, "no such life");
     }

@@ -19,6 +19,7 @@
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
 #include "local/messages/message.h"
+#include "local/messages/trailing_flag.h"
 
 namespace meridian::local {
 
@@ -31,10 +32,12 @@ struct FeedOrder {
   std::uint64_t incarnation = 0;  // of the report that `since` refers to; 0: none yet
   std::uint64_t since = 0;
   std::uint64_t asked_at_us = 0;  // by the gateway's own clock; it comes back with the report
+  TrailingFlag had_loaded{};      // Some report of this node, of any start, has said so.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(incarnation, since, asked_at_us);
+    codec::Trailing(archive, had_loaded);
   }
 };
 
@@ -89,13 +92,28 @@ struct SeenReport {
   std::uint32_t p99_us = 0;    // of its clients' requests in the last seconds
   std::uint64_t clock_ms = 0;  // its own, since 1970
   RefillReport refills = {};   // It is empty before format 5.
+  TrailingFlag has_loaded{};   // Its disk is not an empty one that is still loading.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(incarnation, since, number, gateways, partitions, asked_at_us, hinted, p99_us,
             clock_ms);
-    codec::Trailing(archive, refills);
+    Tail tail{refills, has_loaded};
+    codec::Trailing(archive, tail);
   }
+
+ private:
+  struct Tail {
+    RefillReport& refills;
+    TrailingFlag& has_loaded;
+
+    bool empty() const { return refills.empty() && has_loaded.empty(); }
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(refills);
+      codec::Trailing(archive, has_loaded);
+    }
+  };
 };
 
 // "Send me the rows of these dots from your durable log."

@@ -23,6 +23,7 @@
 #include "crdt/seen_vector.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
+#include "local/messages/trailing_flag.h"
 #include "types/extent.h"
 
 namespace meridian::local {
@@ -53,17 +54,6 @@ struct ReplicateAck {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(ids);
-  }
-};
-
-// The last field of a message. It takes no bytes unless it is set, which needs format 6.
-struct TrailingFlag {
-  bool is_set = false;
-
-  bool empty() const { return !is_set; }
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(is_set);
   }
 };
 

@@ -171,10 +171,12 @@ std::uint32_t DiskCheck::SharedIncarnationOf(NodeId node) const {
   return highest;
 }
 
-void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged) {
+void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged,
+                      bool has_loaded) {
   const auto peer = peers_.find(from);
   if (peer == peers_.end()) return;
   DiskKnown known{ask.nonce, IncarnationSeen(from, ask, unlogged), peer->second.mark, true};
+  known.has_loaded = {has_loaded};
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     known.empty = known.empty && replica_.log().Seen(key).empty();
   }

@@ -73,7 +73,8 @@ class DiskCheck final : public Part {
   std::uint32_t SharedIncarnationOf(NodeId node) const;
 
   // `unlogged` are the actors of what this node holds outside its logs: promises, votes and hints.
-  void OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged = {});
+  void OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged = {},
+             bool has_loaded = false);
   void OnKnown(Moment now, NodeId from, const DiskKnown& known);
   void OnIncarnationMark(NodeId from, const IncarnationMark& mark);
   // The ring has changed. New peers are asked what they remember of this node, but not whether the

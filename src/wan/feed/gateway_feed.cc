@@ -44,6 +44,7 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
   report.asked_at_us = order.asked_at_us;
   report.hinted = news.hinted;
   report.refills = news.refills;
+  report.has_loaded = {news.has_loaded};
   report.clock_ms = EpochMilliseconds(now.wall);
   report.p99_us = static_cast<std::uint32_t>(
       std::min<Duration::rep>(news.p99.count(), std::numeric_limits<std::uint32_t>::max()));

@@ -34,9 +34,10 @@ class GatewayFeed {
     std::vector<crdt::PartitionKey> hinted;  // with writes that it keeps for others
     Duration p99{};                          // of its clients' requests lately
     local::RefillReport refills;
+    bool has_loaded;
   };
   void OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order,
-               const News& news = {{}, {}, {}});
+               const News& news = {{}, {}, {}, false});
   void OnLogRead(ProcessId gateway, const local::LogRead& read);
   void Push(Moment now, std::vector<local::PutCoordinator::Minted> minted);
 

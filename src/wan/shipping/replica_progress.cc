@@ -41,7 +41,8 @@ local::FeedOrder ReplicaProgress::OrderFor(NodeId node, Instant now) const {
   const auto asked_at = static_cast<std::uint64_t>(now.time_since_epoch().count());
   const auto reports = reports_.find(node);
   if (reports == reports_.end()) return {0, 0, asked_at};
-  return {reports->second.incarnation, reports->second.number, asked_at};
+  const Reports& last = reports->second;
+  return {last.incarnation, last.number, asked_at, {last.had_loaded}};
 }
 
 void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, bool same_view) {
@@ -83,6 +84,7 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
     page_bytes_ += report.refills.remote_bytes - reports.refills.remote_bytes;
   }
   reports.refills = report.refills;
+  reports.had_loaded |= report.has_loaded.is_set;
   asked_last_ = std::max(asked_last_, reports.asked_at);
   for (const crdt::PartitionSeen& partition : report.partitions) {
     reports.seen[partition.key].Merge(partition.seen);

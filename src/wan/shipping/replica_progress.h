@@ -115,6 +115,7 @@ class ReplicaProgress {
     Duration p99{};
     std::uint64_t clock_ms = 0;
     local::RefillReport refills = {};
+    bool had_loaded = false;  // A later start on an empty disk does not take this back.
   };
   // What the reports of the live nodes say together.
   struct Live {

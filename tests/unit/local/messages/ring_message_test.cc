@@ -355,6 +355,16 @@ TEST(MessagesTest, RangesOfFormat3MayEndWithASummary) {
   EXPECT_EQ(UnpackIf<RangeRead>(Pack(told)).value().summary.count, 7U);
 }
 
+TEST(MessagesTest, ThoseThatTellOfALoadedNodeEndWithAFlag) {
+  SeenReport report{5, 6, 7, {1, 2}, {SomeSeen()}, 300, {{{1}, {2}}}, 300, 300};
+  report.has_loaded = {true};
+  EXPECT_EQ(Pack(report), Golden().at("seen_report") + Encode(RefillReport{}) + '\x01');
+  EXPECT_TRUE(UnpackIf<SeenReport>(Pack(report)).value().has_loaded.is_set);
+  EXPECT_FALSE(UnpackIf<SeenReport>(Golden().at("seen_report") + Encode(RefillReport{})));
+  EXPECT_EQ(Pack(FeedOrder{5, 6, 300, {true}}), Golden().at("feed_order") + '\x01');
+  EXPECT_EQ(Pack(DiskKnown{300, 5, 6, true, {true}}), Golden().at("disk_known") + '\x01');
+}
+
 TEST(MessagesTest, AreUnpackedAloneAsWell) {
   for (const auto& [name, message] : Examples()) {
     const Bytes body = Pack(message);
