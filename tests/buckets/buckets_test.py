@@ -277,6 +277,7 @@ class MockTest(BucketTest):
         self.shell("meridian dev kill us-east-gw-1")
         self.says(f"meridian backup {PLAIN} -r eu-west", 0, "may be stale. No gateway of us-east")
         self.assertEqual([self.has_age(7101), self.has_age(7201)], [False, True])
+        self.says(f"meridian backup {URL}-whole --unencrypted", 1, "--region us-east accepts that")
 
     def test_a_revoked_token_stays_revoked_after_all_disks_are_lost(self):
         self.sandbox(options="--encrypted")

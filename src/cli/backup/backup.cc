@@ -207,13 +207,14 @@ Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, BackupRun& run
   return totals;
 }
 
-// Warns if the region is not known to be up to date, and returns whether it is known not to be.
-bool WarnIfStale(const topology::Topology& topology, RegionId id) {
-  const Backlog backlog = BacklogOf(topology, id, kCatchUpPatience);
-  if (backlog.IsRuledOut()) return false;
-  Complain("warning: this backup of " + topology.FindRegion(id)->name +
-           (backlog.is_known ? " is stale." : " may be stale.") + backlog.reasons);
-  return backlog.is_known;
+// Warns if the region is not known to be up to date.
+Backlog WarnIfStale(const topology::Topology& topology, RegionId id) {
+  Backlog backlog = BacklogOf(topology, id, kCatchUpPatience);
+  if (!backlog.IsRuledOut()) {
+    Complain("warning: this backup of " + topology.FindRegion(id)->name +
+             (backlog.is_known ? " is stale." : " may be stale.") + backlog.reasons);
+  }
+  return backlog;
 }
 
 // A schedule that runs between a loss and its restore must not bury the backups that are needed.
@@ -290,7 +291,7 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   const Manifest& manifest = run->next;
   if (const auto claimed = ClaimNumber(folder, run->next); !claimed)
     return BackupFailed(claimed.error());
-  const bool is_stale = WarnIfStale(topology, region->id);
+  const Backlog backlog = WarnIfStale(topology, region->id);
   const Result<BackupTotals> totals = WriteBackup(folder, *run, topology, options);
   if (!totals && totals.error().code == ErrorCode::kCorrupt) {
     // Files that are missing may have been pruned by a run that has overtaken this one.
@@ -302,8 +303,11 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
               FormatBytes(totals->written_bytes).c_str());
   ShowCoverage(*manifest.description, region->id);
   if (totals->rows == 0) Complain("warning: this backup of " + region->name + " is empty");
-  const int code = FollowUp(folder, topology, *region, options, !is_stale && totals->rows != 0);
-  return is_stale && is_of_system ? kExitNo : code;
+  const int code =
+      FollowUp(folder, topology, *region, options, !backlog.is_known && totals->rows != 0);
+  if (!is_of_system || backlog.IsRuledOut()) return code;
+  Complain("it may lack writes of other regions; --region " + region->name + " accepts that");
+  return kExitNo;
 }
 
 }  // namespace
