@@ -91,8 +91,8 @@ int RestoreRows(const OpenBackup& backup, const api::RestorePlan& plan,
   }
   const std::uint64_t rows = std::reduce(rows_by_stream.begin(), rows_by_stream.end());
   std::printf(
-      "%s holds the backup: %s rows at epoch %s\nstart its gateways; `meridian region check %s` "
-      "says when it has the rest\n",
+      "%s holds the backup: %s rows at epoch %s\nonce its gateways run, `meridian region check "
+      "%s` says when it has the rest\n",
       region.name.c_str(), FormatCount(rows).c_str(), std::to_string(target.epoch.value).c_str(),
       region.name.c_str());
   return kExitOk;
