@@ -10,6 +10,7 @@
 #include "base/big_endian.h"
 #include "local/replica/local_rows.h"
 #include "node/home_backups/backup_run.h"
+#include "node/homes/watched_keys.h"
 #include "node/requests/key_request.h"
 #include "node/standbys/copy_rows.h"
 #include "node/standbys/logged_request.h"
@@ -46,8 +47,9 @@ types::HomeDatabaseInfo InfoOfDatabase(const topology::Topology& topology,
 
 class SequencersCopy final : public types::HomeSource {
  public:
-  SequencersCopy(local::LocalRows& rows, const topology::Topology& topology, PlacementId placement)
-      : rows_(rows), topology_(topology), placement_(placement) {}
+  SequencersCopy(local::LocalRows& rows, WatchedKeys& watched, const topology::Topology& topology,
+                 PlacementId placement)
+      : rows_(rows), watched_(watched), topology_(topology), placement_(placement) {}
 
   types::StoredValue Read(NamespaceId space, const Bytes& row) override {
     const crdt::Row stored = rows_.Find({placement_, space, row, {}});
@@ -89,6 +91,14 @@ class SequencersCopy final : public types::HomeSource {
     return numbers;
   }
 
+  void OnWatched(NamespaceId space, const Bytes& row, std::uint64_t last_id) override {
+    if (!rows_.HasMissed()) watched_.Add({space, row}, last_id);
+  }
+  void OnCreated(NamespaceId space, const Bytes& row) override { watched_.Remove({space, row}); }
+  bool IsAbsentSince(NamespaceId space, const Bytes& row, std::uint64_t last_id) override {
+    return watched_.IsAbsentSince({space, row}, last_id);
+  }
+
   void MoveWritesTo(types::HomeRows& written, local::RangeDecision& decided) {
     for (auto& [name, row] : written.cached()) {
       if (!row.is_written) continue;
@@ -114,6 +124,7 @@ class SequencersCopy final : public types::HomeSource {
   }
 
   local::LocalRows& rows_;
+  WatchedKeys& watched_;
   const topology::Topology& topology_;
   const PlacementId placement_;
 };
@@ -197,7 +208,7 @@ local::RangeDecision RunAtHome(Moment now, const api::Transact& step,
       TermsOfHome(now, own, ring, api::IsHomeBackupStep(step) ? UINT64_MAX : options.memory_bytes);
   terms.notes_writes = logged.has_value();
   terms.why_no_room = WhyHomeHasNoRoom(now.monotonic, ring, given.shortage, given.member.get());
-  SequencersCopy copy(rows, topology, own.placement);
+  SequencersCopy copy(rows, given.watched, topology, own.placement);
   types::HomeSlot slot(copy, std::move(terms));
   if (api::IsHomeBackupStep(step)) {
     decided.decision.result = RunBackupStep(step, topology, own.placement, rows, slot, given);

@@ -18,11 +18,13 @@ namespace meridian::node {
 
 class AwaitedDatabases;
 class RowJournal;
+class WatchedKeys;
 
 struct HomeOrderTerms {
   std::shared_ptr<const homelog::Member> member;  // This is null unless the home has a log.
   std::shared_ptr<const RowJournal> journal;      // This is null unless it reads for a backup.
   const AwaitedDatabases& awaited;
+  WatchedKeys& watched;
   local::Shortage shortage;
   Instant arrived_at;
 };

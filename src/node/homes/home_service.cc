@@ -165,9 +165,9 @@ bool HomeService::EndStep(Moment now, const local::BatchOutcome& outcome) {
       std::exchange(takeovers_, host_.ordering.takeovers()) != host_.ordering.takeovers();
   const types::HomeEffects* const effects = outcome.effects.get();
   const bool has_new_role = effects != nullptr && effects->step && !effects->step->events.empty();
-  if (has_taken_over || has_new_role || outcome.maybe ||
-      (effects != nullptr && effects->is_restore))
-    waiters_.Distrust(now.monotonic);
+  const bool has_other_rows = has_new_role || (effects != nullptr && effects->is_restore);
+  if (has_taken_over || has_other_rows || outcome.maybe) waiters_.Distrust(now.monotonic);
+  if (has_other_rows) watched_.Clear();
   return logs_->EndStep(now, outcome);
 }
 
@@ -203,6 +203,7 @@ void HomeService::EndTurn(Moment now) {
 }
 
 void HomeService::FollowView() {
+  watched_.Clear();  // A single replica gets a partition back without a takeover.
   AwaitLostWithoutLogs(ring_.topology(), awaited_, host_.turn);
   sweeper_.FollowView();
   logs_->FollowView();

@@ -24,6 +24,7 @@
 #include "node/homes/home_requests.h"
 #include "node/homes/home_sweeper.h"
 #include "node/homes/home_waiters.h"
+#include "node/homes/watched_keys.h"
 #include "node/requests/forwarder.h"
 #include "node/requests/machine_options.h"
 #include "node/requests/tickets.h"
@@ -107,6 +108,7 @@ class HomeService {
   HomeRequests& requests() { return requests_; }
   HomeLogs& logs() { return *logs_; }
   const AwaitedDatabases& awaited() const { return awaited_; }
+  WatchedKeys& watched() { return watched_; }
   RowJournals& journals() { return *journals_; }
   // So many requests wait here for an element, and not for this node.
   std::size_t blocked() const { return waiters_.size(); }
@@ -137,6 +139,7 @@ class HomeService {
   HomeRequests requests_;
   HomeWaiters waiters_;
   HomeSweeper sweeper_;
+  WatchedKeys watched_{[this] { return host_.ordering.takeovers(); }};
   std::vector<std::pair<std::uint64_t, Bytes>> own_answers_;  // These are to this node's own tries.
   std::vector<NamespaceId> ended_sweeps_;
   std::vector<std::pair<NamespaceId, Bytes>> notifications_;

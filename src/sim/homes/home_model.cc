@@ -184,12 +184,12 @@ Bytes RunInHomeModel(const RedisWords& words, ModelRun& run) {
   return reply;
 }
 
-// A write that changes nothing may abort a transaction. So may a key that is absent at both ends,
-// and it need not, because the home collects the rows of deleted keys.
+// A write that changes nothing may abort a transaction. So may a key that has stayed absent,
+// because a new sequencer does not know what has been watched.
 bool SuitsWatch(const HomeState::Watch& watch, const HomeState& state, bool is_aborted) {
   const RedisValue value = ValueIn(state, watch.key);
   if (value != watch.value) return is_aborted;
-  if (value == RedisValue{}) return true;
+  if (value == RedisValue{}) return is_aborted || !watch.has_changed;
   return is_aborted ? watch.is_named : !watch.has_changed;
 }
 

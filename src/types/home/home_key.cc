@@ -21,9 +21,7 @@ constexpr std::uint64_t kEntriesOfAnEstimate = 16;
 constexpr std::uint64_t kBytesOfARowsFrame = 64;
 
 // The lowest two bits of a digest say what it is of.
-constexpr std::uint64_t kDigestOfNoRow = 0;
-constexpr std::uint64_t kDigestOfDeadKey = 1;
-constexpr std::uint64_t kDigestOfDeletedRow = 2;
+constexpr std::uint64_t kDigestOfAbsentKey = 1;
 constexpr std::uint64_t kDigestOfLiveKey = 3;
 
 }  // namespace
@@ -63,10 +61,7 @@ HomeKey::HomeKey(HomeDatabase& database, ByteView name)
 
 void HomeKey::Load() {
   const StoredValue& stored = database_.unit().rows.Read(database_.info().space, row_);
-  if (!stored.value) {
-    deleted_at_ = stored.stamp;
-    return;
-  }
+  if (!stored.value) return;
   const bool is_paged = stored.value->starts_with(static_cast<char>(kPagedStringVersion));
   Result<Record> record =
       DecodeVersioned<Record>(is_paged ? kPagedStringVersion : kKeyRecordVersion, *stored.value);
@@ -175,7 +170,7 @@ bool HomeKey::Rewrite(Kind kind, Watch watch) {
   if (!unit.rows.Afford(1) || !Change(watch)) return false;
   if (!Shows(kind)) {
     Reset();
-    has_type_ = true;
+    has_type_ = is_created_ = true;
     kind_ = kind;
   }
   SetContentsChanged();
@@ -248,7 +243,7 @@ void HomeKey::MoveFrom(HomeKey& other) {
     CopyFrom(other);
   } else if (Change()) {
     Reset();
-    has_type_ = has_new_deadline_ = true;
+    has_type_ = is_created_ = has_new_deadline_ = true;
     kind_ = other.kind_;
     deadline_ms_ = other.deadline_ms_;
     head_.swap(other.head_);
@@ -271,18 +266,25 @@ std::uint64_t HomeKey::StoredBytes() {
   return bytes;
 }
 
-std::uint64_t HomeKey::Digest() {
-  if (Exists()) return HashOf(Encode(std::pair(id_, version_))) << 2 | kDigestOfLiveKey;
-  if (stored_ != Stored::kNone) return kDigestOfDeadKey;
-  return deleted_at_ == 0 ? kDigestOfNoRow : deleted_at_ << 2 | kDigestOfDeletedRow;
+std::uint64_t HomeKey::DigestOfLiveKey() const {
+  return HashOf(Encode(std::pair(id_, version_))) << 2 | kDigestOfLiveKey;
 }
 
-// Sweeping a dead key, or collecting a deleted row, changes nothing that a client could see.
+// A request that is beyond its limits finds every key absent.
+std::uint64_t HomeKey::Digest() {
+  if (Exists()) return DigestOfLiveKey();
+  const std::uint64_t last_id = database_.control().last_id;
+  HomeRows& rows = database_.unit().rows;
+  if (!rows.IsSpoiled()) rows.source().OnWatched(database_.info().space, row_, last_id);
+  return last_id << 2 | kDigestOfAbsentKey;
+}
+
 bool HomeKey::IsUnchangedSince(std::uint64_t digest) {
-  const std::uint64_t present = Digest();
-  if (present == digest) return true;
-  if (Exists() || (digest & kDigestOfLiveKey) == kDigestOfLiveKey) return false;
-  return digest == kDigestOfDeadKey || present == kDigestOfNoRow;
+  if (Exists()) return digest == DigestOfLiveKey();
+  if ((digest & kDigestOfLiveKey) != kDigestOfAbsentKey) return false;
+  const std::uint64_t last_id = digest >> 2;
+  return database_.control().last_id == last_id ||
+         database_.unit().rows.source().IsAbsentSince(database_.info().space, row_, last_id);
 }
 
 void HomeKey::Sweep() {
@@ -336,6 +338,10 @@ void HomeKey::Save() {
   }
   if (!std::exchange(is_changed_, false)) return;
   if (!Exists()) Reset();
+  if (std::exchange(is_created_, false)) {
+    unit.rows.source().OnCreated(database_.info().space, row_);
+    if (!has_type_) database_.NewPage();  // WATCH relies on each life taking an id.
+  }
   ReportToWaiters();
   Recount(!has_type_ ? Stored::kNone : IsTimed() ? Stored::kTimedKey : Stored::kKey);
   std::optional<Bytes> value;

@@ -144,6 +144,7 @@ class HomeKey final : public OpenKey, private RankedNames {
   std::optional<Bytes> IndexNameOf(ByteView name, ByteView stored_value) const;
   // Returns whether it was visible.
   bool RemoveEntry(ByteView name);
+  std::uint64_t DigestOfLiveKey() const;
   void Recount(Stored now);
   void ReportToWaiters();
 
@@ -168,7 +169,7 @@ class HomeKey final : public OpenKey, private RankedNames {
   bool is_dead_ = false;
   bool is_changed_ = false;
   bool needs_new_version_ = false;
-  std::uint64_t deleted_at_ = 0;  // This is the stamp of its deleted row.
+  bool is_created_ = false;  // It has begun a life since the last Save, which may be over.
   // These three are as of the last Save.
   Kind saved_kind_ = Kind::kRegister;
   std::uint64_t saved_size_ = 0;

@@ -51,6 +51,13 @@ class HomeSource {
   // Returns the numbers of all databases of the system, or none if one of them is elsewhere.
   virtual std::vector<std::uint64_t> NumbersOfAllDatabases() { return {}; }
 
+  // These three keep track of watched keys that are absent. `last_id` is that of their database.
+  virtual void OnWatched(NamespaceId, const Bytes& /*row*/, std::uint64_t /*last_id*/) {}
+  virtual void OnCreated(NamespaceId, const Bytes& /*row*/) {}
+  virtual bool IsAbsentSince(NamespaceId, const Bytes& /*row*/, std::uint64_t /*last_id*/) {
+    return false;
+  }
+
  protected:
   ~HomeSource() = default;
 };
@@ -89,6 +96,7 @@ class HomeRows {
   bool IsFull() const;
   std::size_t work() const { return usage_.work; }
 
+  HomeSource& source() const { return source_; }
   // Not all of these are written.
   std::map<Name, Cached>& cached() { return cached_; }
 

@@ -112,6 +112,29 @@ TEST_F(HomeTest, WatchSeesEveryChangeAndNothingElse) {
   EXPECT_FALSE(survives("SET k 1", "MULTI\r\nFLUSHDB\r\nSET k 1\r\nEXEC"));
 }
 
+TEST_F(HomeTest, WatchSeesALifeThatHasLeftNoTrace) {
+  HomeClient& other = Connect();
+  const auto survives = [&](const Bytes& before, const Bytes& meanwhile, Duration then) {
+    other.Say(before);
+    Pass(std::chrono::milliseconds(2));
+    Say("WATCH k");
+    other.Say(meanwhile + "\r\nDEL other\r\nSET other 1");
+    Pass(then);
+    return Say("MULTI\r\nEXEC").ends_with("*0\r\n");
+  };
+  for (const Duration then : {Duration(std::chrono::milliseconds(2)), Duration(seconds(30))}) {
+    for (const char* const before : {"PING", "SET k 1 PX 1", "SET k 1\r\nFLUSHDB"}) {
+      for (const char* const life :
+           {"SET k 1\r\nDEL k", "SET k 1 PX 1", "RPUSH k 1\r\nFLUSHDB",
+            "MULTI\r\nSET k 1\r\nDEL k\r\nEXEC", "SET a 1\r\nRENAME a k\r\nRENAME k a",
+            "SET k 1\r\nDEL k\r\nWATCH k\r\nUNWATCH"}) {
+        EXPECT_FALSE(survives(before, life, then)) << before << ", then " << life;
+      }
+      EXPECT_TRUE(survives(before, "DEL k", then)) << before;
+    }
+  }
+}
+
 TEST_F(HomeTest, ATransactionOrScriptFlushesAtItsPlace) {
   Say("SET old 1\r\nSELECT 1\r\nSET kept 1\r\nSELECT 0");
   EXPECT_THAT(Say("MULTI\r\nRPUSH a 1\r\nFLUSHDB\r\nRPUSH a 2\r\nDBSIZE\r\nEXEC"),

@@ -134,6 +134,18 @@ TEST_F(HomeCheckersTest, ATransactionIsAbortedJustIfItsWatchedKeyWasWritten) {
   }
 }
 
+TEST_F(HomeCheckersTest, AWatchedKeyThatWasCreatedAndRemovedAbortsItToo) {
+  topic_ = HomeTopic::kValues;
+  for (const bool is_aborted : {false, true}) {
+    history_.clear();
+    Add("WATCH a", "+OK\r\n");
+    Add("SET a 1", "+OK\r\n");
+    Add("DEL a", ":1\r\n");
+    Add("SET b 3", is_aborted ? "*-1\r\n" : "*1\r\n+OK\r\n", true).watch = 0;
+    EXPECT_EQ(Found().empty(), is_aborted);
+  }
+}
+
 TEST_F(HomeCheckersTest, AGroupGetsEachEntryOfAStreamOnce) {
   const Bytes entry =
       "*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n5-0\r\n" + EncodeRedisCommand({"field", "x1"});
