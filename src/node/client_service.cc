@@ -11,6 +11,7 @@
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
 #include "node/eviction/evictor.h"
+#include "node/requests/emptied_keys.h"
 
 namespace meridian::node {
 namespace {
@@ -306,6 +307,7 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest&& request) {
   }
   if (std::get_if<HomeSweep>(std::get_if<HomeOrigin>(&waiting.origin)) == nullptr)
     CountUse(now, request);
+  if (MayEmptyItsKey(ring_, request)) waiting.removed = std::make_unique<crdt::RowKey>(request.row);
   if (RowRequests::Suits(request.command)) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
     RunHandedOn(now);
@@ -610,6 +612,7 @@ void ClientService::EndPaged(Moment now) {
 void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
                         const crdt::Row* shown) {
   const Waiting& waiting = requests_.at(id);
+  if (waiting.removed && RemoveTtlIfEmptied(now, id, answer, after)) return;
   const bool writes = Writes(waiting.shown);
   answer.maybe |= writes && waiting.may_have_acted && answer.status != api::Status::kOk;
   const bool is_done = answer.status <= api::Status::kNotFound || answer.maybe;
@@ -620,6 +623,21 @@ void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, 
     return AwaitMajority(now, id, std::move(answer), after);
   }
   Finish(id, std::move(answer), after);
+}
+
+// The entry is gone in any case, so its client must get that answer in time.
+bool ClientService::RemoveTtlIfEmptied(Moment now, std::uint64_t id, api::ClientAnswer& answer,
+                                       BatchId after) {
+  Waiting& waiting = requests_.at(id);
+  const std::unique_ptr<crdt::RowKey> entry = std::move(waiting.removed);
+  const Duration left = std::min(waiting.deadline, waiting.begin_by) - now.monotonic;
+  if (answer.status != api::Status::kOk || left <= Duration{} || !coordinator_.MayRun(*entry))
+    return false;
+  std::optional<KeyRequest> removal = RemovalOfTtl(now, coordinator_.replica(), *entry);
+  if (!removal) return false;
+  paged_.StartAfter(now, {id, std::move(answer), after}, *std::move(removal),
+                    now.monotonic + left / 2);
+  return true;
 }
 
 void ClientService::NoteWritten(std::uint64_t id, const crdt::Dot& dot) {

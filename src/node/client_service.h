@@ -165,6 +165,7 @@ class ClientService final : public local::Part {
     std::optional<OwnWrites::Request> noted{};
     local::NeededDots needs{};  // A peer has sent these with a nearest read.
     NearestReads::Attempt nearest{};
+    std::unique_ptr<crdt::RowKey> removed{};  // This entry may be the last one of its key.
   };
   // What needs more of another region than can be read of it row by row, until that is here.
   struct Delayed {
@@ -226,6 +227,8 @@ class ClientService final : public local::Part {
   // `shown`: the row that the answer shows; null: more than one.
   void End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
            const crdt::Row* shown);
+  // Returns whether the answer now waits for that (requests/emptied_keys.h).
+  bool RemoveTtlIfEmptied(Moment now, std::uint64_t id, api::ClientAnswer& answer, BatchId after);
   void NoteWritten(std::uint64_t id, const crdt::Dot& dot);
   void AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after);
   void Finish(std::uint64_t id, api::ClientAnswer answer, BatchId after = {});

@@ -85,6 +85,10 @@ class ScheduleRun {
     if (region == 3) {
       const api::OnKey whole = RedisRegions::On();
       api::KeyCommand command = api::Put{RedisRegions::On(crdt::MemberElement(name)), {}, {}};
+      const api::OnKey entry = RedisRegions::On(crdt::ElementOfName(kind_, name));
+      if (op == "add" && kind_ != kSet) command = api::Put{entry, "v", {}};
+      if (op == "rem") command = api::Delete{entry, {}};
+      if (op == "clear") command = api::Clear{entry, kind_};
       if (op == "del") command = api::Clear{whole, kind_};
       if (op == "expire")
         command = api::Expire{whole, std::stoull(deadline) - regions_.NowMs(3), {}, kind_};
@@ -131,6 +135,13 @@ TEST(ErasTest, WrittenSchedulesEndWithTheirDeadlines) {
       {kSet, "1 add a, sync, 1 del, 1 add b, wait 1, 3 expire 5", {kNoTtl}},
       {kSet, "1 add a 60, sync, 1 del, sync, 3 add b", {kNoTtl}},
       {kSet, "1 add a 60, sync, 1 rem a, sync, 3 add b", {kNoTtl}},
+      {kSet, "3 add a, 3 expire 60, 3 rem a, 3 add b", {kNoTtl}},
+      {kSet, "1 add a 60, sync, 3 rem a, sync, 1 add b, 3 add c", {kNoTtl, kNoTtl}},
+      {kSet, "3 add a, 3 add b, 3 expire 60, 3 rem a, 3 add c", {60, 60}},
+      {kSet, "1 add a 60, sync, 3 rem a, 1 add b", {60}},
+      {crdt::Kind::kMap, "3 add a, 3 expire 60, 3 rem a, 3 add b", {kNoTtl}},
+      {crdt::Kind::kMap, "3 add a, 3 expire 60, 3 clear a, 3 add b", {kNoTtl}},
+      {crdt::Kind::kMap, "3 add a, 3 add b, 3 expire 60, 3 clear a, 3 add c", {60, 60}},
       {kSet, "1 add a 60, wait 1, 3 add b", {60, 60}},
       {kSet, "1 add a, wait 1, 2 add b 59", {60, 60}},
       {kSet, "1 add a 60, wait 1, 2 add b", {kNoTtl, 60}},

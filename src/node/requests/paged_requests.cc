@@ -135,6 +135,14 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
         started.what.command);
 }
 
+void PagedRequests::StartAfter(Moment now, EndedRequest done, KeyRequest request,
+                               Instant deadline) {
+  Start(now, done.id, std::move(request), deadline);
+  Request& started = requests_.at(done.id);
+  started.earlier_answer = std::move(done.answer);
+  started.after = done.after;
+}
+
 void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Increment& increment) {
   Request& request = at->second;
   constexpr std::uint64_t kSecondsAheadMax = 24 * 3600;
@@ -577,6 +585,7 @@ void PagedRequests::End(RequestMap::iterator at, api::ClientAnswer answer) {
   }
   answer.written_ms = EpochMilliseconds(request.written.wall());
   answer.generation = request.view.now_ms() / 1000;
+  if (request.earlier_answer) answer = *request.earlier_answer;
   ended_.push_back({at->first, std::move(answer), request.after, request.dot});
   requests_.erase(at);
 }

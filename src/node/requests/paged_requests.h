@@ -55,6 +55,8 @@ class PagedRequests {
 
   // Of a Get, List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline);
+  // Runs a request on behalf of one that is done. Whatever comes of it, it ends as `done` did.
+  void StartAfter(Moment now, EndedRequest done, KeyRequest request, Instant deadline);
   // Begins the reads of the counters whose sums were asked for since the last call.
   void ReadSums(Moment now);
   void OnRange(Moment now, local::RangeOutcome outcome);
@@ -113,6 +115,7 @@ class PagedRequests {
     std::size_t writing = 0;
     std::optional<api::ClientAnswer> refusal;
     Prelude prelude = Prelude::kNone;
+    std::optional<api::ClientAnswer> earlier_answer;  // This is given in place of its own.
   };
   using RequestMap = std::map<std::uint64_t, Request>;
 
