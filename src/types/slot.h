@@ -77,7 +77,7 @@ class OpenKey {
   virtual void AddToScore(ByteView name, double by) = 0;
   // Requires distinct names, and returns how many were there. An emptied collection loses its TTL.
   virtual std::uint64_t Remove(Kind kind, std::span<const Bytes> names) = 0;
-  // Deletes the counter, or a whole collection.
+  // Deletes the value alone, the counter, or a whole collection.
   virtual void Clear(Kind kind) = 0;
   // Returns false if the kind is not shown, or if the rule keeps its TTL.
   virtual bool Expire(Kind kind, std::uint64_t ttl_ms, EndRule rule) = 0;

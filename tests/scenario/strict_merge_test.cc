@@ -247,6 +247,31 @@ TEST(StrictMergeTest, ADeletedHyperLogLogKeepsNoOldElements) {
   }
 }
 
+TEST(StrictMergeTest, NorDoesOneThatWasStillAText) {
+  RedisRegions regions(TwoRegionsWith(topology::Merge::kStrict));
+  regions.Say(1, "PFADD old a b c");
+  regions.Say(1, "PFADD new d e");
+  const auto set = [&](const char* key, const char* from) {
+    const std::string text = regions.Say(1, std::string("GET ") + from);
+    EXPECT_EQ(regions.Send(RedisRegions::NodeOf(1), {{"SET", key, text}}), "+OK\r\n");
+  };
+  for (const char* const key : {"deleted", "replaced", "kept"}) set(key, "old");
+  regions.Sync();
+  regions.Isolate();
+  EXPECT_EQ(regions.Say(1, "DEL deleted"), "1");
+  set("replaced", "new");
+  EXPECT_EQ(regions.Say(1, "PFADD kept y"), "1");
+  for (const std::string key : {"deleted", "replaced", "kept"})
+    EXPECT_EQ(regions.Say(2, "PFADD " + key + " x"), "1");
+  regions.Sync();
+  EXPECT_EQ(regions.Say(2, "EXISTS deleted"), "0");
+  EXPECT_EQ(regions.Say(2, "PFCOUNT kept"), "5");
+  EXPECT_EQ(regions.Say(2, "PFCOUNT replaced, PFADD replaced z, PFCOUNT replaced"), "2 1 3");
+  regions.s.StepClock(RedisRegions::NodeOf(1), -std::chrono::seconds(60));
+  set("deleted", "new");
+  EXPECT_EQ(regions.Say(1, "PFADD deleted z, PFCOUNT deleted"), "1 3");
+}
+
 // Returns what the nodes of two regions know of a database whose file has no `merge`, before and
 // after the second region has lost all its disks.
 std::set<topology::Merge> MergesAroundALoss(Scenario& s) {

@@ -207,7 +207,11 @@ std::uint64_t TransactionKey::Remove(Kind kind, std::span<const Bytes> names) {
 }
 
 void TransactionKey::Clear(Kind kind) {
-  if (run_.Allows(api::Clear{OnElement(), kind})) writes_.Clear(kind);
+  if (kind != Kind::kRegister) {
+    if (run_.Allows(api::Clear{OnElement(), kind})) writes_.Clear(kind);
+  } else if (writes_.Holds(kind) && run_.Allows(api::Delete{OnElement(), {}})) {
+    writes_.DeleteValue();
+  }
 }
 
 bool TransactionKey::Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) {
@@ -235,8 +239,7 @@ Bytes TransactionKey::EraseSlice(ByteView from, ByteView to, std::size_t rows) {
 
 void TransactionKey::Erase() {
   ClearHeld();
-  if (writes_.Holds(Kind::kRegister) && run_.Allows(api::Delete{OnElement(), {}}))
-    writes_.DeleteValue();
+  Clear(Kind::kRegister);
 }
 
 }  // namespace meridian::node

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "crdt/types/counter.h"
+#include "types/keys/hyperloglog_key.h"
 #include "types/string.h"
 
 namespace meridian::node {
@@ -25,8 +26,22 @@ crdt::Stamp TransactionWrites::StampFor(ByteView element, crdt::Stamp floor) {
   return {std::max({crdt::Stamp::Of(run_.now), rows_.Find(element).MaxStamp(), floor}).packed + 1};
 }
 
+types::Extent TransactionWrites::ExtentOfText(Kind kind) {
+  if (!crdt::HasMaxima(kind) || !run_.MustMergeExactly()) return {};
+  const crdt::Version* const shown = crdt::LastWriteIn(rows_.Find({}), run_.now_ms());
+  const bool is_text = shown != nullptr && types::HyperLogLog::IsText(*shown->value);
+  return is_text ? tallies_.GlanceAt(Kind::kRegister) : types::Extent{};
+}
+
+// A text from a slow clock may lie in an era that is over. Its blocks then begin a new one.
 types::Extent TransactionWrites::ExtentForWrite(Kind kind) {
   types::Extent extent = tallies_.GlanceAt(kind);
+  if (const types::Extent text = ExtentOfText(kind); text.exists) {
+    const crdt::Header header = rows_.ViewOf(kind).HeaderOf(kind);
+    const auto is_earlier = [&](const crdt::Timer& timer) { return timer.era < text.highest_era; };
+    if (header.expired.era < text.highest_era && std::ranges::all_of(header.timers, is_earlier))
+      extent.Merge(text);
+  }
   if (kind == Kind::kCounter && run_.space.policy == crdt::Policy::kLww) {
     extent.Merge(tallies_.GlanceAt(Kind::kRegister));
   }
@@ -157,6 +172,7 @@ Bytes TransactionWrites::DeleteSlice(const types::ElementRange& range, std::size
 
 bool TransactionWrites::Holds(Kind kind) {
   if (kind == Kind::kRegister) return tallies_.GlanceAt(kind).holds_any;
+  if (ExtentOfText(kind).exists) return true;
   if (!rows_.HasAny(crdt::FirstOf(kind), crdt::EndOf(kind)) &&
       rows_.Find(crdt::LifeElement(kind)).versions.empty()) {
     return false;
@@ -199,14 +215,10 @@ bool TransactionWrites::Remove(Kind kind, ByteView element) {
   return DeleteRows(kind, types::RowsOf(kind, element));
 }
 
-// A concurrent write of a block repeats the maxima that it has seen, so it must go with them. A
-// sketch's text is deleted when it is turned into blocks, and that ends nothing.
+// A concurrent write of a block repeats the maxima that it has seen, so it must go with them.
 types::KeyView TransactionWrites::ViewForDelete(Kind kind, const types::Extent& extent) {
   types::KeyView view = rows_.ViewOf(kind);
-  if (!crdt::HasMaxima(kind) || !extent.exists || !run_.MustMergeExactly() ||
-      tallies_.GlanceAt(Kind::kRegister).exists) {
-    return view;
-  }
+  if (!crdt::HasMaxima(kind) || !extent.exists || !run_.MustMergeExactly()) return view;
   crdt::Header header = view.HeaderOf(kind);
   std::erase_if(header.timers, [&](const crdt::Timer& old) {
     return old.deadline_ms == crdt::kLongAgo && old.era <= extent.highest_era;
@@ -220,7 +232,8 @@ types::KeyView TransactionWrites::ViewForDelete(Kind kind, const types::Extent& 
 void TransactionWrites::Clear(Kind kind) {
   const types::WriteRules rules(rows_.ViewOf(kind), kind);
   const std::optional<crdt::SeenVector> dots = tallies_.MarkFor(kind);
-  const types::Extent extent = tallies_.GlanceAt(kind);
+  types::Extent extent = tallies_.GlanceAt(kind);
+  extent.Merge(ExtentOfText(kind));
   if (dots) {
     tallies_.SizeOf(kind);  // This waits for a summary of the present.
   } else {

@@ -49,6 +49,8 @@ class TransactionWrites {
   // The view's header is what the value's timers say.
   types::KeyView ViewOfValue();
   crdt::Stamp StampFor(ByteView element, crdt::Stamp floor);
+  // Returns that of a HyperLogLog's text, where its blocks have to share its era.
+  types::Extent ExtentOfText(Kind kind);
   types::Extent ExtentForWrite(Kind kind);
   void WriteElement(ByteView element, crdt::Version version);
   void DeleteRow(ByteView element, const types::KeyView& view);

@@ -192,10 +192,10 @@ WholeSketch ReadSketch(OpenKey& key) {
   return sketch;
 }
 
-// An empty sketch has its first block, so that the key exists.
+// An empty sketch has its first block, so that the key exists. The blocks go on with the life of a
+// text, so they are written while that is still there.
 void WriteSketch(OpenKey& key, const WholeSketch& held, const Registers& registers) {
   const std::uint64_t ttl_ms = held.has_text ? key.State().expires_in_ms : 0;
-  if (held.has_text) key.Erase();
   const bool is_anew = held.has_text || !held.has_blocks;
   for (std::size_t first = 0; first < kRegisters; first += kBlockRegisters) {
     const auto block = std::span(registers).subspan(first, kBlockRegisters);
@@ -205,7 +205,9 @@ void WriteSketch(OpenKey& key, const WholeSketch& held, const Registers& registe
                                 : !std::equal(block.begin(), block.end(), &held.registers[first]);
     if (is_due) key.Put(Kind::kHyperLogLog, NameOfBlock(first), ranks, 0);
   }
-  if (ttl_ms != 0) key.Expire(Kind::kHyperLogLog, ttl_ms, EndRule::kAlways);
+  if (!held.has_text) return;
+  key.Clear(Kind::kRegister);
+  key.Expire(Kind::kHyperLogLog, ttl_ms, ttl_ms == 0 ? EndRule::kIfSome : EndRule::kAlways);
 }
 
 // This reads only the blocks that the elements fall into.
@@ -289,6 +291,10 @@ std::optional<Item> HyperLogLog::AsString(OpenKey& key, std::optional<Item> plai
   const WholeSketch sketch = ReadSketch(key);
   if (sketch.failure) return plain;
   return Item{.computed = SketchTextOf(sketch.registers)};
+}
+
+bool HyperLogLog::IsText(ByteView value) {
+  return IsSketchText(value);
 }
 
 bool HyperLogLog::AreEqual(ByteView one, ByteView other) {

@@ -34,6 +34,7 @@ class HyperLogLog {
 
   // Returns the key's string, given what its register and counter show.
   static std::optional<Item> AsString(OpenKey& key, std::optional<Item> plain);
+  static bool IsText(ByteView value);
   // Whether both are texts of the same registers, in any encoding and with any cached count.
   static bool AreEqual(ByteView one, ByteView other);
 };
