@@ -76,9 +76,25 @@ void TwinChecker::See(const Bytes& storage_key, const crdt::Row& row) {
 }
 
 void TwinChecker::OnSent(const Message& message) {
+  // A node can erase an expired value in the turn in which it has minted a version beside it.
+  const auto note_kept = [&](const crdt::RowUpdate& one, RowHistory& history) {
+    for (const crdt::Version& minted : one.row.versions) {
+      Mutation& mutation = history.mutations.at(minted.dot);
+      const ProcessId minter = NodeProcess(minted.dot.actor.region(), minted.dot.actor.node());
+      if (minter != message.from || mutation.context != one.row.context) continue;
+      for (const crdt::Version& beside : one.row.versions) {
+        if (beside.expires_ms != 0 && mutation.Replaces(beside.dot))
+          mutation.kept.push_back(beside.dot);
+      }
+    }
+  };
   const auto see_all = [&](const auto& sent) {
     if (!sent) return;
-    for (const crdt::RowUpdate& one : sent->rows) See(crdt::StorageKey(one.key), one.row);
+    for (const crdt::RowUpdate& one : sent->rows) {
+      const Bytes storage_key = crdt::StorageKey(one.key);
+      See(storage_key, one.row);
+      note_kept(one, rows_[storage_key]);
+    }
   };
   see_all(UnpackIf<local::Replicate>(message.body));
   see_all(UnpackIf<local::KeepHint>(message.body));
