@@ -90,6 +90,7 @@ UNTESTED_FILES = {
     "local/coordinator/cell_choice.cc": "tests/scenario/lines_test.cc",
     "local/collection/timer_sweeper.cc": "tests/scenario/eras_test.cc",
     "local/coordinator/plain_write.cc": "tests/scenario/eras_test.cc",
+    "node/requests/emptied_keys.cc": "tests/scenario/eras_test.cc",
     "local/replica/hidden_changes.cc": "tests/scenario/large_keys_test.cc",
     "local/replica/key_index.cc": "tests/scenario/key_count_test.cc",
     "local/replica/key_walk.cc": "tests/scenario/key_count_test.cc",
