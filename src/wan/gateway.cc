@@ -121,6 +121,10 @@ void GatewayNode::Receive(Moment now, Message message) {
     if (!decoded) return refuse(decoded.error());
     if (!ring_.IsKnown()) return TakeBeforeView(message.from, *decoded);
     loading_.Heard(now, message.from, std::min(message.speaks, formats_.speaks()));
+    if (std::holds_alternative<Batch>(*decoded) || std::holds_alternative<BatchPiece>(*decoded) ||
+        std::holds_alternative<RegionFillRows>(*decoded)) {
+      loading_.HeardRows(now, message.from.region, message.body.size());
+    }
     FromGateway(now, message.from, std::move(*decoded), began);
   }
 }

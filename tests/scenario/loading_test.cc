@@ -7,6 +7,7 @@
 #include "sim/world/redis_connection.h"
 #include "support/three_replicas.h"
 #include "topology/region_change.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 namespace {
@@ -302,6 +303,25 @@ TEST_F(LoadingOfTwoRegionsTest, EachWaitsForTheOther) {
   EXPECT_THAT(TakeLock(kOne), AllOf(StartsWith("-LOADING "), HasSubstr("r2")));
   s_.Heal();
   EXPECT_EQ(OnceLoaded({"SET", "lock", "yours", "NX"}), "$-1");
+}
+
+// The simulated link queues little, so the answers are spoiled instead.
+TEST_F(LoadingOfTwoRegionsTest, AnAnswerThatIsQueuedBehindTheBacklogIsAwaited) {
+  s_.Crash(kOne);
+  s_.Crash(Scenario::Gateway(1));
+  for (int i = 0; i < 100; ++i)
+    ASSERT_EQ(Say(Scenario::Node(2, 1), {"SET", std::to_string(i), Bytes(20'000, 'x')}), "+OK");
+  ASSERT_EQ(TakeLock(Scenario::Node(2, 1)), "+OK");
+  s_.cluster().network().SetRate(100'000);
+  s_.cluster().network().SetRewrite([](const Message& message) {
+    const bool is_answer = UnpackIf<wan::AcknowledgedAnswer>(message.body).has_value();
+    return is_answer ? wan::Pack(wan::AcknowledgedAnswer{}) : message.body;
+  });
+  s_.Restart(Scenario::Gateway(1));
+  s_.Restart(kOne);
+  s_.RunFor(seconds(15));
+  EXPECT_THAT(TakeLock(kOne), AllOf(StartsWith("-LOADING "), HasSubstr("r2")));
+  EXPECT_EQ(OnceLoaded({"SET", "lock", "yours", "NX"}), "$-1") << "it gives up once all has come";
 }
 
 TEST_F(LoadingOfTwoRegionsTest, AForcedFirstRegionHasTheGuaranteesOfTheNewestFormat) {

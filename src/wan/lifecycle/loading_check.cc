@@ -18,6 +18,11 @@ constexpr Duration kHoldingsSettleIn = std::chrono::seconds(1);
 constexpr Duration kSilentRegionIsGiven = std::chrono::seconds(5);
 // It waits so long for nodes to report, here or in a region whose gateways are heard.
 constexpr Duration kAbsentNodesAreGiven = std::chrono::seconds(10);
+// Messages of at least this size show a backlog. No link queues more than so much of one ahead of
+// an answer, or for longer.
+constexpr std::size_t kBytesOfABacklogsMessage = 16 * 1024;
+constexpr std::size_t kQueuedBytesMax = 16 << 20;
+constexpr Duration kQueuedForAtMost = std::chrono::minutes(2);
 // A gateway that has just started offers nothing yet, so it is told again what is held here.
 constexpr Duration kAskForRowsAgainAfter = std::chrono::seconds(2);
 
@@ -27,6 +32,16 @@ bool LoadingCheck::IsLoading(Moment now) const {
   return std::ranges::any_of(askers_, [&](const auto& asker) {
     return now.monotonic - asker.second.asked_at < kSilentAfter;
   });
+}
+
+void LoadingCheck::HeardRows(Moment now, RegionId from, std::size_t bytes) {
+  const auto found = goals_.find(from);
+  if (found == goals_.end() || bytes < kBytesOfABacklogsMessage) return;
+  Goal& goal = found->second;
+  const Instant asked_at = std::max(began_, goal.ask_at);
+  if (now.monotonic < asked_at || now.monotonic >= asked_at + kQueuedForAtMost) return;
+  goal.backlog_bytes += bytes;
+  if (goal.backlog_bytes <= kQueuedBytesMax) goal.backlog_at = now.monotonic;
 }
 
 void LoadingCheck::OnQuestion(Moment now, ProcessId from, Protocol speaks,
@@ -106,14 +121,16 @@ bool LoadingCheck::IsSilent(Moment now, RegionId region) const {
   return now.monotonic - heard_at >= kSilentRegionIsGiven;
 }
 
+bool LoadingCheck::IsMute(Moment now, const Goal& goal) const {
+  return now.monotonic >= kAbsentNodesAreGiven + std::max({began_, goal.ask_at, goal.backlog_at});
+}
+
 std::set<RegionId> LoadingCheck::StalledRegions(Moment now) const {
   std::set<RegionId> regions;
   for (const topology::Region& region : ring_.topology().regions) {
     if (region.id == ring_.self().region || IsSilent(now, region.id)) continue;
     const auto goal = goals_.find(region.id);
-    const bool is_mute =
-        goal != goals_.end() &&
-        now.monotonic >= kAbsentNodesAreGiven + std::max(began_, goal->second.ask_at);
+    const bool is_mute = goal != goals_.end() && IsMute(now, goal->second);
     if (is_mute || ring_.topology().LinkBetween(ring_.self().region, region.id).paused)
       regions.insert(region.id);
   }

@@ -38,6 +38,8 @@ class LoadingCheck {
   void Heard(Moment now, ProcessId gateway, Protocol speaks) {
     gateways_[gateway] = {now.monotonic, speaks >= kLoadingProtocol};
   }
+  // Call this too if that message carries rows.
+  void HeardRows(Moment now, RegionId from, std::size_t bytes);
   // The questions drive the check, so it ends when no node asks any more.
   void OnQuestion(Moment now, ProcessId from, Protocol speaks,
                   const local::LoadingQuestion& question);
@@ -67,6 +69,9 @@ class LoadingCheck {
     std::uint64_t id = 0;  // The request that is open has this one.
     Instant ask_at{};
     std::optional<Dots> dots{};
+    // The answer may be queued behind a backlog, of which so much has come since it was asked for.
+    std::size_t backlog_bytes = 0;
+    Instant backlog_at{};
   };
 
   void Restart(Moment now);
@@ -76,6 +81,7 @@ class LoadingCheck {
   std::uint64_t CountMissing(const Dots& wanted) const;
   void StepOfReturn(Moment now, std::uint64_t missing_before);
   bool IsSilent(Moment now, RegionId region) const;
+  bool IsMute(Moment now, const Goal& goal) const;
   // Returns the regions that may be heard, but send nothing.
   std::set<RegionId> StalledRegions(Moment now) const;
   bool HasQuorumFor(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
