@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/backup_note.h"
+#include "api/home_backup.h"
 #include "api/restore_lease.h"
 #include "base/overloaded.h"
 
@@ -49,6 +50,12 @@ MaybeAction ComparisonAction(const BeginComparison& order) {
   return order.mends ? Background("repair", detail) : Series("compare", detail);
 }
 
+// A look reads no keys, and both backups and restores begin with one.
+MaybeAction ReadingAction(const ReadHome& read) {
+  const Result<HomeBackupStep> step = Decode<HomeBackupStep>(read.step);
+  return step && step->kind == HomeBackupStep::Kind::kLook ? std::nullopt : Series("backup");
+}
+
 MaybeAction HomeAction(const OrderHome& order) {
   switch (order.order) {
     case HomeOrder::kReport: break;
@@ -91,7 +98,7 @@ std::optional<AdminAction> ActionOf(const Command& command) {
           // Without rows it only finds the replicas, which a restore does too.
           [](const ReadBackup& m) { return m.with_rows ? Series("backup") : std::nullopt; },
           [](const RestoreBackup&) { return Series("restore"); },
-          [](const ReadHome&) { return Series("backup"); },
+          [](const ReadHome& m) { return ReadingAction(m); },
           [](const RestoreHome&) { return Series("restore", "of a home"); },
           [](const RevokeToken& m) {
             return MaybeAction({"token revoke", m.token_id, ActionOutcome::kDone, true});

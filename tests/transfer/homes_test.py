@@ -247,6 +247,7 @@ class HomesTest(SandboxTest):
         wanted = contents(home)
         saved = self.shell("meridian backup saved")
         self.assertIn(f"home queues: {len(wanted)} keys as of", saved)
+        self.assertNotIn("restore", self.shell("meridian events"))
         self.assertIn("queues: left out", self.shell("meridian backup saved --without-homes"))
         self.assertIn("holds nothing", self.shell("meridian restore saved -n jobs", 2))
         self.assertIn("holds no home", self.shell("meridian restore saved --home queues", 2))
@@ -260,6 +261,7 @@ class HomesTest(SandboxTest):
         self.assertIn("--replace", self.shell(f"{first} --home queues", 2))
         self.assertEqual(home("GET", "later"), b"1")
         self.shell(f"{first} -n jobs --replace")
+        self.assertIn("restore: of a home", self.shell("meridian events"))
         self.assertEqual(contents(home), wanted)
 
         self.with_home()

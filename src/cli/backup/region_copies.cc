@@ -139,9 +139,8 @@ Result<api::HomeBackupResult> RegionCopies::AskHome(const api::HomeBackupStep& s
   bool is_loading = false;
   const auto once = [&]() -> Result<api::HomeBackupResult> {
     Peer& peer = peers_[asked_for_homes_];
-    const Result<Bytes> answer = step.kind == api::HomeBackupStep::Kind::kRead
-                                     ? Ask(peer, api::ReadHome{encoded})
-                                     : SendInPieces<api::RestoreHome>(peer, encoded);
+    const Result<Bytes> answer = step.Writes() ? SendInPieces<api::RestoreHome>(peer, encoded)
+                                               : Ask(peer, api::ReadHome{encoded});
     if (answer) return Decode<api::HomeBackupResult>(*answer);
     asked_for_homes_ = (asked_for_homes_ + 1) % peers_.size();
     is_loading = answer.error().message.find(loading) != std::string::npos;
