@@ -279,7 +279,12 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   if (named == nullptr) return kExitUsage;
   if (const auto locked = folder.store().Lock(); !locked) return BackupFailed(locked.error());
   const Result<InForce> told = InForceIn(*named);
-  if (!told) return BackupFailed(told.error());
+  if (!told) {
+    const int code = BackupFailed(told.error());
+    if (options.region.empty() && known->regions.size() > 1)
+      Complain("--region NAME backs up another region");
+    return code;
+  }
   const topology::Topology& topology = told->everybody;
   const topology::Region* const region = RegionOrComplain(topology, named->name);
   if (region == nullptr) return kExitUsage;
