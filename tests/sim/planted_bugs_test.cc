@@ -136,7 +136,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 215, 13);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 219);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -168,7 +168,7 @@ TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
 }
 
 TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
-  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 22);
+  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 31);
 }
 
 TEST(PlantedBugsTest, RevocationsThatAreOnlyPushedAreFound) {
@@ -200,11 +200,11 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 222);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 222, 42);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16, 5);
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16, 25);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
@@ -232,7 +232,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 594);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 594, 10);
 }
 
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
@@ -256,7 +256,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 214, 3);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 216);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
@@ -303,7 +303,7 @@ TEST(PlantedBugsTest, ARequestThatAHomeRunsTwiceIsFound) {
 }
 
 TEST(PlantedBugsTest, ARequestThatLeavesNoReceiptForChangingNothingIsFound) {
-  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 26);
+  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 26, 21);
 }
 
 TEST(PlantedBugsTest, PopsThatAreNotPutBackAreFound) {
