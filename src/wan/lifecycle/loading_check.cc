@@ -20,7 +20,7 @@ constexpr Duration kSilentRegionIsGiven = std::chrono::seconds(5);
 constexpr Duration kAbsentNodesAreGiven = std::chrono::seconds(10);
 // Messages of at least this size show a backlog. No link queues more than so much of one ahead of
 // an answer, or for longer.
-constexpr std::size_t kBytesOfABacklogsMessage = 16 * 1024;
+constexpr std::size_t kBytesOfABacklogsMessage = std::size_t{16} * 1024;
 constexpr std::size_t kQueuedBytesMax = 16 << 20;
 constexpr Duration kQueuedForAtMost = std::chrono::minutes(2);
 // A gateway that has just started offers nothing yet, so it is told again what is held here.
