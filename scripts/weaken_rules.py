@@ -4,14 +4,18 @@
 
 It compiles an altered copy of one folder at a time, and links it into the simulator's tests in
 place of the original. It builds in build/release and touches no source. A rule takes about half a
-minute.
+minute, and MERIDIAN_JOBS of them run at once. It names the check that has stopped a process, if one
+in the product came before the test's own. That must be so for half of all rules.
 """
 
 import json
+import os
+import re
 import shlex
 import subprocess
 import sys
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -27,6 +31,11 @@ class Weakening(NamedTuple):
     rule: str
     weakened: str
     tests: str = EXPIRY_TESTS
+
+
+class Failure(NamedTuple):
+    test: str
+    check: str | None  # This is the file and line of the product's check that has ended the test.
 
 
 def of_order(file: str, rule: str, weakened: str) -> Weakening:
@@ -259,8 +268,8 @@ def compile_weakened(weakening: Weakening, commands: list[list[str]], work: Path
     sys.exit(f"scripts/weaken-rules: no unit of the build includes src/{weakening.file}")
 
 
-def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -> str | None:
-    """Returns the name of the first test that fails under the weakened rule."""
+def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -> Failure | None:
+    """Returns the first test that fails under the weakened rule."""
     link = commands[-1][commands[-1].index("&&") + 1:]
     link = link[: link.index("&&")]
     binary = work / "tests"
@@ -275,11 +284,15 @@ def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -
         capture_output=True,
         text=True,
     )
+    if run.returncode == 0:
+        return None
     lines = run.stdout.splitlines()
     failed = [line for line in lines if line.startswith("[  FAILED  ]")]
     # A test fails too if an invariant ends the process in it.
     ended = [line for line in lines if line.startswith("[ RUN      ]")][-1:]
-    return (failed or ended)[0].split()[3] if run.returncode != 0 else None
+    check = re.search(r"^\S*?(\w+\.\w+:\d+): check failed", run.stderr, re.MULTILINE)
+    is_first = check and "/sim/" not in check[0] and ": Failure\n" not in run.stdout
+    return Failure((failed or ended)[0].split()[3], check[1] if check and is_first else None)
 
 
 def main(names: list[str]) -> int:
@@ -290,13 +303,21 @@ def main(names: list[str]) -> int:
     subprocess.run(["cmake", "--preset", "release", "--log-level=WARNING"], check=True, cwd=ROOT)
     subprocess.run(["ninja", "-C", BUILD, "--quiet", "sim_tests"], check=True)
     commands = commands_of_build()
-    unnoticed = 0
-    for name in names or WEAKENINGS:
+
+    def try_rule(name: str) -> Failure | None:
         with tempfile.TemporaryDirectory() as work:
-            failure = first_failure(WEAKENINGS[name], commands, Path(work))
-        print(f"{name:20} {failure or 'NOT NOTICED'}", flush=True)
-        unnoticed += failure is None
-    return 1 if unnoticed else 0
+            return first_failure(WEAKENINGS[name], commands, Path(work))
+
+    rules = names or list(WEAKENINGS)
+    unnoticed = checked = 0
+    with ThreadPoolExecutor(int(os.environ.get("MERIDIAN_JOBS", "2"))) as pool:
+        for name, failure in zip(rules, pool.map(try_rule, rules)):
+            found = f"{failure.check or '-':32} {failure.test}" if failure else "NOT NOTICED"
+            print(f"{name:24} {found}", flush=True)
+            unnoticed += failure is None
+            checked += bool(failure and failure.check)
+    print(f"a check in the product has caught {checked} of {len(rules)} rules")
+    return 1 if unnoticed or (not names and 2 * checked < len(rules)) else 0
 
 
 if __name__ == "__main__":
