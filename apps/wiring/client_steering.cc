@@ -28,9 +28,7 @@ bool HasDatabasesOf(const topology::Topology& topology, RegionId region, RegionI
 redis::Vicinity VicinityOf(const topology::Ring& ring, RegionId region, NodeId node) {
   const RegionId here = ring.self().region;
   if (NodeProcess(region, node) == ring.self()) return redis::Vicinity::kSelf;
-  if (region == here) return redis::Vicinity::kRegion;
-  return HasDatabasesOf(ring.topology(), region, here) ? redis::Vicinity::kAbroad
-                                                       : redis::Vicinity::kAbroadWithLess;
+  return region == here ? redis::Vicinity::kRegion : redis::Vicinity::kAbroad;
 }
 
 // Clients go on to the region with the next id, unless that lacks one of their databases.
@@ -52,7 +50,7 @@ std::vector<redis::DirectoryRegion> DirectoryOf(const topology::Topology& topolo
   return directory;
 }
 
-// Each node lists a region from another place on, so that the clients of several nodes spread.
+// Each node lists a region from another place on, so that the probes of several nodes spread.
 io::redis::SentinelMap SentinelMapOf(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
   io::redis::SentinelMap map{topology.system};

@@ -83,7 +83,6 @@ struct Client {
   std::optional<unsigned> fewest_copies;  // This is the lowest quorum of any of its writes.
   std::optional<bool> are_writes_synced;  // This too has a value once it has written.
   Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be
-  bool has_asked_sentinel = false;
   bool has_asked_role = false;
 };
 

@@ -16,7 +16,6 @@ import unittest
 
 from tests.harness.checks import eventually
 from tests.harness.home_case import JOBS, HomeCase
-from tests.harness.layout import REGIONS
 from tests.queues.programs_test import FOLDER, PYTHON, kill_group
 
 AUTHORITY = "home/credentials/admin.keys"
@@ -28,8 +27,13 @@ LIBRARIES = {
 
 
 class SentinelTest(HomeCase):
+    has_sentinels = True
+
+    def sentinel(self, node, **options):
+        return self.connect(self.processes[node].sentinel_port, **options)
+
     def launch(self, name, sentinels):
-        ports = [str(self.processes[node].redis_port) for node in sentinels]
+        ports = [str(self.processes[node].sentinel_port) for node in sentinels]
         with (self.folder / f"{name}.log").open("w") as log:
             process = self.enterContext(subprocess.Popen(
                 [*LIBRARIES[name], *ports], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -67,8 +71,8 @@ class SentinelTest(HomeCase):
                    ["queues"]["serves"])
         sentinels = ["us-east-1", "us-east-2", "eu-west-1", "ap-south-1"]
         for node in sentinels:
-            sentinel = self.client(node)
-            eventually(lambda: self.master_of(sentinel) == node)  # noqa: B023
+            sentinel = self.sentinel(node)
+            eventually(lambda: self.master_of(sentinel) == "us-east-1")  # noqa: B023
         plain = socket.create_connection(("127.0.0.1", self.processes["us-east-2"].redis_port),
                                          source_address=("127.0.0.2", 0))
         self.enterContext(plain)
@@ -80,31 +84,22 @@ class SentinelTest(HomeCase):
         self.await_clients_in("us-east")
 
         self.shell("meridian region drain us-east")
-        self.await_clients_in("eu-west", "ap-south")
+        self.await_clients_in("eu-west")
         plain.sendall(b"PING\r\n")
         self.assertEqual(plain.recv(100), b"+PONG\r\n")
-        self.shell("meridian region undrain us-east --force")
 
         # Some of its clients have never asked the node that now has to send them away.
-        cut_off = min(self.work())[:-2]
-        others = [region for region in REGIONS if region != cut_off]
-        self.shell(" && ".join(f"meridian dev cut {cut_off} {other}" for other in others))
-        self.await_clients_in(*others)
-        self.shell(" && ".join(f"meridian dev heal {cut_off} {other}" for other in others))
-        sentinel = self.client(f"{cut_off}-1")
-        eventually(lambda: self.master_of(sentinel) == f"{cut_off}-1")
+        self.shell("meridian dev cut eu-west us-east && meridian dev cut eu-west ap-south")
+        self.await_clients_in("ap-south")
+        self.shell("meridian dev heal eu-west us-east && meridian dev heal eu-west ap-south")
 
-        dead = min(self.work())[:-2]
-        for process in self.processes.values():
-            if process.region == dead and process.name != "us-east-1":
-                self.shell(f"meridian dev kill {process.name}")
-        living = [region for region in REGIONS if region != dead]
-        self.await_clients_in(*living)
+        self.shell("meridian dev kill ap-south-1 && meridian dev kill ap-south-gw-1")
+        self.await_clients_in("eu-west")
         for name in LIBRARIES:
-            self.assertEqual(self.client(f"{living[-1]}-1")("SCARD", f"done:{name}"), self.jobs)
+            self.assertEqual(self.client("eu-west-1")("SCARD", f"done:{name}"), self.jobs)
 
-    def login(self, node, token):
-        client = self.client(node, authority=AUTHORITY)
+    def login(self, node, token, at_sentinel=False):
+        client = (self.sentinel if at_sentinel else self.client)(node, authority=AUTHORITY)
         client("AUTH", token)
         return client
 
@@ -122,11 +117,11 @@ class SentinelTest(HomeCase):
         token = self.shell("meridian credentials token app --role write 2>/dev/null").strip()
         reader = self.shell("meridian credentials token looker --role read 2>/dev/null").strip()
         with self.assertRaisesRegex(OSError, "NOAUTH"):
-            self.master_of(self.client("us-east-1", authority=AUTHORITY))
+            self.master_of(self.sentinel("us-east-1", authority=AUTHORITY))
         self.assertEqual(self.fetch("POST", "/region/disconnect", token)[0], 403)
         self.assertEqual(self.fetch("GET", "/region/writers", None)[0], 401)
         self.assertEqual(self.fetch("GET", "/ready/redis?sent=127.0.0.1&proof=1", None)[0], 400)
-        listener = self.login("us-east-1", reader)
+        listener = self.login("us-east-1", reader, at_sentinel=True)
         listener("SUBSCRIBE", "+switch-master")
         writer = self.login("us-east-1", token)
         writer.many([("CLIENT", "SETNAME", "billing"), ("SELECT", 1)])
@@ -165,7 +160,7 @@ class SentinelTest(HomeCase):
         self.assertEqual(put()[0], 503)
         self.assertEqual(self.fetch("GET", "/ns/cache/kv/a", token)[0], 200)
         self.assertIn("its clients were sent away", put_natively())
-        sentinel = self.login("us-east-1", reader)
+        sentinel = self.login("us-east-1", reader, at_sentinel=True)
         self.assertEqual(self.master_of(sentinel), "eu-west-1")
 
         self.shell("meridian region undrain us-east --wait 60")

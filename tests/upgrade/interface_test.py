@@ -21,6 +21,9 @@ from tests.upgrade.rolling.releases import PREVIOUS
 BREAKS = {
     "try GET /kv/$longest-key!: status 413": "limits bind only new writes",
     "try GET /kv/$longest-key!: .error = too_large": "limits bind only new writes",
+    "try redis SENTINEL GET-MASTER-ADDR-BY-NAME mymaster: answers ['127.0.0.1', '18731']":
+        "The Redis port does not answer `SENTINEL`",
+    "try redis SENTINEL REPLICAS mymaster: answers []": "The Redis port does not answer `SENTINEL`",
 }
 
 

@@ -41,16 +41,14 @@ void DisconnectEverywhere(const RedisLoop& own, const WeakRedisLoops& loops,
 
 void AddSteering(RedisShared& shared, Surroundings& around) {
   SentinelDesk& desk = shared.sentinel;
-  const bool is_sentinel = around.is_sentinel = shared.options.is_sentinel;
-  around.sentinel = [&desk, is_sentinel] {
+  around.is_sentinel = shared.options.is_sentinel;
+  around.sentinel = [&desk] {
     desk.is_used = true;
-    if (is_sentinel) desk.is_port_used = true;
     return desk.view.Get();
   };
-  around.refer = [&desk, is_sentinel](
-                     const meridian::redis::SentinelView& view, const std::string& name,
-                     const meridian::redis::SentinelNode& master, const Client& client) {
-    if (is_sentinel && !view.masters.contains(name)) desk.NoteName(name);
+  around.refer = [&desk](const meridian::redis::SentinelView& view, const std::string& name,
+                         const meridian::redis::SentinelNode& master, const Client& client) {
+    if (!view.masters.contains(name)) desk.NoteName(name);
     return desk.WithReferrals([&](auto& referrals) {
       return referrals.Refer(Now().monotonic, view, master, HostOf(client));
     });
@@ -88,11 +86,9 @@ Subscriptions::Memory MemoryOfSubscriptions(RedisShared& shared) {
           }};
 }
 
-// Sentinel's switches are no broadcasts, so whoever hears only those has lost nothing.
 void CloseIfSubscribed(RedisSession& session) {
   const Client& client = session.client();
-  const std::size_t switches = session.HearsSwitches() ? 1 : 0;
-  if (client.channels + client.patterns + client.shard_channels > switches) session.Close();
+  if (client.channels + client.patterns + client.shard_channels > 0) session.Close();
 }
 
 Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, Instant started) {
@@ -229,14 +225,7 @@ void RedisServer::TellOfSwitch(const std::string& message) {
   static constexpr ByteView kChannel = meridian::redis::kSwitchMasterChannel;
   for (const auto& loop : server_.loops()) {
     asio::dispatch(loop->context, [loop, message] {
-      if (loop->around.is_sentinel) {
-        loop->subscriptions.Tell(meridian::redis::Topic::kChannel, kChannel, message);
-        return;
-      }
-      for (const auto& session : loop->sessions.all()) {
-        if (!session->HearsSwitches()) continue;
-        session->Hear({.name = kChannel, .channel = kChannel, .payload = message});
-      }
+      loop->subscriptions.Tell(meridian::redis::Topic::kChannel, kChannel, message);
     });
   }
 }

@@ -58,7 +58,7 @@ class RedisServer {
   void SendFollowersAway(Instant since);
   // Publishes it on +switch-master, to the subscribers of this port only.
   void TellOfSwitch(const std::string& message);
-  // Ends every connection but those to the sentinel. New ones are accepted.
+  // Ends every connection. New ones are accepted.
   void SendAllAway();
 
   std::uint16_t port() const { return server_.port(); }

@@ -236,42 +236,32 @@ void RedisSession::TakeMonitorLines() {
   GoOn();
 }
 
-bool RedisSession::HearsSwitches() const {
-  const Subscriptions& all = loop_->subscriptions;
-  return all.NamesOf(meridian::redis::Topic::kChannel, *this)
-      .contains(meridian::redis::kSwitchMasterChannel);
-}
-
 void RedisSession::FollowSentinel() {
   if (is_closed_) return;
   SentinelDesk& desk = shared_->sentinel;
   if (shared_->options.is_sentinel) {
-    if (conversation_.IsFed()) desk.is_port_used = true;
+    if (conversation_.IsFed()) desk.is_used = true;
     return;
   }
-  SetCounted(hears_switches_, HearsSwitches(), desk.subscribers);
-  if (hears_switches_ || client().has_asked_role) desk.is_used = true;
   if (!desk.is_used) return;
   const Instant now = Now().monotonic;
   const auto was_referred = [&](const SentinelDesk::Referrals& referrals) {
     return referrals.Explains(now, HostOf(client()), since());
   };
   const bool is_young = now <= since() + SentinelDesk::Referrals::kWindow;
-  const bool follows =
+  is_follower_ =
       is_follower_ || client().has_asked_role || (is_young && desk.WithReferrals(was_referred));
-  SetCounted(is_follower_, follows && !hears_switches_ && !client().has_asked_sentinel,
-             desk.followers);
   if (!is_follower_) return;
   const auto view = desk.view.Get();
   const bool is_stranded = view->is_stranded && has_used_home_;
   if (is_stranded) {
     desk.WithReferrals([&](auto& referrals) { referrals.NoteHomeClient(HostOf(client())); });
   }
-  if (is_stranded || !view->NamesSelf()) SendAway();
+  if (is_stranded || view->is_displaced) SendAway();
 }
 
 void RedisSession::SendAway() {
-  if (gone_by_ != kNever || client().has_asked_sentinel || HearsSwitches()) return;
+  if (gone_by_ != kNever) return;
   gone_by_ = Now().monotonic + kLeaveWithin;
   Drain();
 }
@@ -414,8 +404,6 @@ void RedisSession::Close() {
   stream_.socket().close(ignored);
   SetBlocked(false);
   SetMonitoring(false);
-  SetCounted(is_follower_, false, shared_->sentinel.followers);
-  SetCounted(hears_switches_, false, shared_->sentinel.subscribers);
   for (const api::SettlePops& pops : conversation_.TakeUndelivered()) TellOfPops(loop_, pops);
   CountRequests(0);
   share_ = {};

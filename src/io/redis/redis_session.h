@@ -176,10 +176,8 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   // Sends the client away if it came by way of Sentinel, and that now names another node.
   void FollowSentinel();
   bool is_follower() const { return is_follower_; }
-  // Drains, and closes a second later at the latest. A connection to the sentinel itself stays.
+  // Drains, and closes a second later at the latest.
   void SendAway();
-  // A pattern does not count, for it is probably meant for an application's own channels.
-  bool HearsSwitches() const;
 
   std::uint64_t id() const override { return conversation_.client().id; }
   void Hear(const Heard& heard) override;
@@ -247,7 +245,6 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   Instant deadline_ = kNever;
   Instant gone_by_ = kNever;  // This is set once it has been sent away.
   bool is_follower_ = false;  // It came by way of Sentinel.
-  bool hears_switches_ = false;
   bool has_used_home_ = false;
   bool is_reading_ = false;
   bool has_all_ = false;         // the client sends no more, and may still want to read

@@ -34,10 +34,7 @@ class SentinelDesk {
   }
 
   Published<meridian::redis::SentinelView> view;
-  std::atomic<bool> is_used = false;
-  std::atomic<bool> is_port_used = false;    // The sentinel port of any node has had a client.
-  std::atomic<std::size_t> followers = 0;    // So many connections came by way of Sentinel.
-  std::atomic<std::size_t> subscribers = 0;  // So many listen to +switch-master.
+  std::atomic<bool> is_used = false;  // The sentinel port of any node has had a client.
 
  private:
   static constexpr std::size_t kNamesMax = 256;

@@ -16,7 +16,6 @@ namespace {
 using meridian::redis::MasterDirectory;
 using meridian::redis::NodeStanding;
 using meridian::redis::SentinelNode;
-using meridian::redis::SentinelReport;
 using meridian::redis::SentinelView;
 
 constexpr Duration kBetweenSentinelTurns = std::chrono::milliseconds(250);
@@ -39,18 +38,11 @@ bool IsTrueIn(const nlohmann::json& page, const char* name) {
   return page.is_object() && page.contains(name) && page[name] == true;
 }
 
-std::optional<SentinelReport> SentinelReportIn(const nlohmann::json& page) {
-  if (!page.is_object() || !page.contains("unable")) return std::nullopt;
-  return SentinelReport{{IsTrueIn(page, "unable"), IsTrueIn(page, "uninvited"),
-                         IsTrueIn(page, "lacks_home"), IsTrueIn(page, "isolated")},
-                        IsTrueIn(page, "followers")};
-}
-
 std::optional<NodeStanding> NodeStandingIn(const nlohmann::json& page) {
-  const std::optional<SentinelReport> report = SentinelReportIn(page);
-  if (!report) return std::nullopt;
-  NodeStanding standing{report->handicap, !IsTrueIn(page, "settling")};
-  standing.handicap.lacks_home = IsTrueIn(page, "home_is_silent");
+  if (!page.is_object() || !page.contains("unable")) return std::nullopt;
+  NodeStanding standing{{IsTrueIn(page, "unable"), IsTrueIn(page, "uninvited"),
+                         IsTrueIn(page, "home_is_silent"), IsTrueIn(page, "isolated")},
+                        !IsTrueIn(page, "settling")};
   const auto returned = page.find("returned_ms");
   if (returned != page.end() && returned->is_number_unsigned())
     returned->get_to(standing.returned_ms);
@@ -63,23 +55,17 @@ std::string SwitchMessage(const std::string& name, const SentinelNode& from,
          std::to_string(to.port);
 }
 
-std::string AdviceIn(const SentinelView& view) {
-  if (view.is_stranded) return "Sentinel clients of homes are sent to other sentinels";
-  return view.master ? "Sentinel clients are sent to " + view.master->name
-                     : "Sentinel clients are told that no node is known to serve";
-}
-
 }  // namespace
 
 SentinelDriver::SentinelDriver(Host host, std::vector<std::string> master_names)
     : host_(std::move(host)),
       desk_(host_.server.sentinel()),
       timer_(host_.loop),
-      watch_(std::move(master_names)) {}
+      master_names_(std::move(master_names)) {}
 
 void SentinelDriver::Follow(SentinelMap map) {
   map_ = std::move(map);
-  watch_.SetSystem(map_.nodes, map_.homes, host_.gate.is_drained());
+  watch_.SetSystem(map_.nodes, map_.homes);
   directory_.SetSystem(map_.regions, map_.self);
   for (const SentinelNode& node : map_.nodes) known_nodes_[node.name] = node;
   Refresh();
@@ -129,7 +115,6 @@ void SentinelDriver::Act(Handicap own) {
   const Instant now = Now().monotonic;
   own.is_unable = own.is_unable || host_.is_loading() || host_.gate.is_shut();
   watch_.OnOwn(own);
-  if (desk_.is_port_used) desk_.is_used = true;
   if (desk_.is_used) watch_.NoteUse();
   for (const std::string& space : watch_.TakeHomeProbes(now)) {
     Ask(api::HomeStepOf(space, {}, false), [this, space](const api::ClientAnswer& answer) {
@@ -142,35 +127,24 @@ void SentinelDriver::Act(Handicap own) {
 }
 
 void SentinelDriver::AskPeers(Instant now) {
-  const SentinelView& view = watch_.view();
-  std::set<std::string> watched;
-  if (desk_.is_port_used) watched = directory_.NodesToWatch();
-  std::string urgent;
+  if (!desk_.is_used) return;
+  std::set<std::string> watched = directory_.NodesToWatch();
   desk_.WithReferrals([&](SentinelDesk::Referrals& referrals) {
-    referrals.Forget(now, view);
-    for (const SentinelNode& node : view.nodes) {
-      if (!referrals.HasHostsFor(node.name)) continue;
-      watched.insert(node.name);
-      if (view.master == node) urgent = node.name;
+    referrals.Forget(now, *desk_.view.Get());
+    for (const SentinelNode& node : watch_.nodes()) {
+      if (referrals.HasHostsFor(node.name)) watched.insert(node.name);
     }
   });
-  for (const std::string& node :
-       watch_.TakePeerProbes(now, desk_.subscribers != 0, urgent, watched)) {
-    AskPeer(node);
-  }
+  for (const std::string& node : watch_.TakePeerProbes(now, watched)) AskPeer(node);
 }
 
 void SentinelDriver::AskPeer(const std::string& node) {
-  std::string hosts(desk_.is_port_used ? kPortIsUsed : "");
+  std::string hosts(kPortIsUsed);
   const auto take = [&](auto& referrals) { return referrals.TakeHostsFor(node, kHostsInAProbe); };
-  for (const std::string& host : desk_.WithReferrals(take)) {
-    hosts += (hosts.empty() ? "" : ",") + host;
-  }
-  std::string target = "/ready/redis";
-  if (!hosts.empty()) {
-    target += '?' + std::string(kSentIs) + hosts + std::string(kProofIs) +
-              std::to_string(host_.signer.Sign(SignedTextOf(hosts)));
-  }
+  for (const std::string& host : desk_.WithReferrals(take)) hosts += ',' + host;
+  const std::string target = "/ready/redis?" + std::string(kSentIs) + hosts +
+                             std::string(kProofIs) +
+                             std::to_string(host_.signer.Sign(SignedTextOf(hosts)));
   FetchOrder order{map_.http.at(node), {map_.system, node}, host_.tls()};
   order.request = HttpRequest(boost::beast::http::verb::get, target, 11);
   order.timeout = kPeerReportTimeout;
@@ -181,37 +155,31 @@ void SentinelDriver::AskPeer(const std::string& node) {
           if (!self) return;
           const bool is_ok = reply && reply->result_int() == 200;
           const auto page = nlohmann::json::parse(is_ok ? reply->body() : "", nullptr, false);
-          self->watch_.OnReport(Now().monotonic, node, SentinelReportIn(page));
-          // Otherwise no further report may come, and this one would grow stale.
-          if (self->desk_.is_port_used) self->directory_.OnReport(node, NodeStandingIn(page));
+          const std::optional<NodeStanding> standing = NodeStandingIn(page);
+          self->watch_.OnReport(Now().monotonic, node, standing.has_value());
+          self->directory_.OnReport(node, standing);
         });
 }
 
 // Clients must get the new answer when the message or the end of their connection makes them ask.
 void SentinelDriver::Decide() {
   const Moment now = Now();
-  const auto switches = watch_.Decide(now.monotonic);
   const MasterDirectory::Changes changes =
       directory_.Decide(now, watch_.OwnHandicap(now.monotonic));
-  const SentinelView view = ViewOfBothPorts();
+  const SentinelView view = ViewAt(now.monotonic);
   const std::shared_ptr<const SentinelView> before = desk_.view.Get();
   if (view != *before) {
     desk_.view.Set(view);
     host_.server.MoveFollowers();
-    if (desk_.is_used && AdviceIn(view) != AdviceIn(*before)) {
-      host_.log.Write(Severity::kInfo, AdviceIn(view));
-    }
-  }
-  for (const auto& [from, to] : switches) {
-    for (const std::string& name : view.master_names) {
-      host_.server.TellOfSwitch(SwitchMessage(name, from, to));
-    }
+    if (view.is_stranded && !before->is_stranded)
+      host_.log.Write(Severity::kInfo, "Sentinel clients of homes are sent to other sentinels");
   }
   Announce(changes, view);
 }
 
-SentinelView SentinelDriver::ViewOfBothPorts() const {
-  SentinelView view = watch_.view();
+SentinelView SentinelDriver::ViewAt(Instant now) {
+  SentinelView view{master_names_, watch_.nodes(), directory_.IsDisplaced()};
+  view.is_stranded = watch_.IsStranded(now) && !view.is_displaced;
   if (host_.sentinel_server == nullptr || map_.regions.empty()) return view;
   view.first_region = map_.regions.front().name;
   for (const auto& [name, node] : directory_.Masters())
@@ -220,7 +188,7 @@ SentinelView SentinelDriver::ViewOfBothPorts() const {
 }
 
 void SentinelDriver::Announce(const MasterDirectory::Changes& changes, const SentinelView& view) {
-  if (desk_.is_port_used && changes.sends_away_since != kNever)
+  if (desk_.is_used && changes.sends_away_since != kNever)
     host_.server.SendFollowersAway(changes.sends_away_since);
   if (host_.sentinel_server == nullptr) return;
   for (const MasterDirectory::Switch& one : changes.switches) {
@@ -235,7 +203,7 @@ void SentinelDriver::Announce(const MasterDirectory::Changes& changes, const Sen
       host_.sentinel_server->TellOfSwitch(
           SwitchMessage(name, known_nodes_.at(one.from), known_nodes_.at(one.to)));
     }
-    if (desk_.is_port_used)
+    if (desk_.is_used)
       host_.log.Write(Severity::kInfo,
                       ("the Sentinel master " + one.name).append(" is now ").append(one.to));
   }
@@ -259,16 +227,13 @@ HttpResponse SentinelDriver::AnswerPeer(std::string_view query) {
         referrals.OnReferred(now, std::string(host.begin(), host.end()));
       }
     });
-    if (hosts.starts_with(kPortIsUsed)) desk_.is_port_used = true;
+    if (hosts.starts_with(kPortIsUsed)) desk_.is_used = true;
   }
-  desk_.is_used = true;
-  const Handicap own = watch_.HandicapForOthers(now);
+  const Handicap own = watch_.OwnHandicap(now);
   const NodeStanding& standing = directory_.standing();
   const nlohmann::ordered_json page{{"unable", own.is_unable || is_stopped_},
                                     {"uninvited", own.is_uninvited},
                                     {"isolated", own.is_isolated},
-                                    {"lacks_home", own.lacks_home},
-                                    {"followers", desk_.followers != 0},
                                     {"home_is_silent", standing.handicap.lacks_home},
                                     {"settling", !standing.is_settled},
                                     {"returned_ms", standing.returned_ms}};

@@ -2,12 +2,11 @@
 // nodes how they are, and has the servers of the two ports act on what is decided.
 //
 //     GET /ready/redis?sent=10.0.0.7,10.0.0.9&proof=8c1f...
-//     {"unable":false,"uninvited":false,"isolated":false,"lacks_home":false,"followers":true,
-//      "home_is_silent":false,"settling":false,"returned_ms":1798848000000}
+//     {"unable":false,"uninvited":false,"isolated":false,"home_is_silent":false,"settling":false,
+//      "returned_ms":1798848000000}
 //
 // `sent` has the hosts to which the asker has named that node. The page needs no token, so they
-// count only with a signature. Release 0.3 lacks the page, and is therefore never named. All of
-// this runs on the machine's thread.
+// count only with a signature. All of this runs on the machine's thread.
 
 #pragma once
 
@@ -68,13 +67,14 @@ class SentinelDriver : public std::enable_shared_from_this<SentinelDriver> {
   void AskPeers(Instant now);
   void AskPeer(const std::string& node);
   void Decide();
-  meridian::redis::SentinelView ViewOfBothPorts() const;
+  meridian::redis::SentinelView ViewAt(Instant now);
   void Announce(const meridian::redis::MasterDirectory::Changes& changes,
                 const meridian::redis::SentinelView& view);
 
   const Host host_;
   SentinelDesk& desk_;
   asio::steady_timer timer_;
+  const std::vector<std::string> master_names_;
   SentinelMap map_;
   meridian::redis::SentinelWatch watch_;
   meridian::redis::MasterDirectory directory_;

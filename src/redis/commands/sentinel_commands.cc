@@ -1,7 +1,7 @@
 // SENTINEL and ROLE: how clients that were set up for Redis Sentinel find a node.
 //
-// Every node is a sentinel and a master, and none is a replica. Any master name is taken. At the
-// sentinel port the name chooses the node, and at the Redis port the node that is asked does.
+// Every node is a sentinel and a master, and none is a replica. Any master name is taken, and
+// chooses the node. Only the sentinel port answers SENTINEL.
 
 #include "redis/commands/sentinel_commands.h"
 
@@ -30,37 +30,28 @@ InfoLines FieldsOfInstance(const std::string& name, const SentinelNode& node, co
           {"flags", flags}};
 }
 
-std::vector<SentinelNode> OtherSentinels(const Call& call, const SentinelView& view) {
+std::vector<SentinelNode> OtherSentinels(const SentinelView& view) {
   std::vector<SentinelNode> others;
   for (SentinelNode node : view.nodes) {
-    if (call.around->is_sentinel) {
-      node.host = node.sentinel_host;
-      node.port = node.sentinel_port;
-    }
+    node.host = node.sentinel_host;
+    node.port = node.sentinel_port;
     if (node.vicinity != Vicinity::kSelf && node.port != 0) others.push_back(std::move(node));
   }
   // A client tries these in order when this one is silent, and its whole region may be so.
-  if (call.around->is_sentinel) {
-    std::ranges::stable_partition(
-        others, [](const SentinelNode& node) { return node.vicinity != Vicinity::kRegion; });
-  }
+  std::ranges::stable_partition(
+      others, [](const SentinelNode& node) { return node.vicinity != Vicinity::kRegion; });
   return others;
 }
 
-std::vector<std::string> MasterNames(const Call& call, const SentinelView& view) {
+std::vector<std::string> MasterNames(const SentinelView& view) {
   std::vector<std::string> names = view.master_names;
-  if (!call.around->is_sentinel) return names;
   std::erase_if(names, [&](const std::string& name) { return view.masters.contains(name); });
   for (const auto& [name, master] : view.masters) names.push_back(name);
   return names;
 }
 
-const SentinelNode* MasterOf(const Call& call, const SentinelView& view, const std::string& name) {
-  return call.around->is_sentinel ? view.MasterNamed(name) : view.OwnChoice();
-}
-
 const SentinelNode* ReferTo(const Call& call, const SentinelView& view, const std::string& name) {
-  const SentinelNode* const master = MasterOf(call, view, name);
+  const SentinelNode* const master = view.MasterNamed(name);
   if (master == nullptr || !call.around->refer) return master;
   return call.around->refer(view, name, *master, *call.client) ? master : nullptr;
 }
@@ -71,12 +62,11 @@ void TellMasterNamed(Call& call, const SentinelView& view, const std::string& na
   const SentinelNode down{call.around->node, "", "?", call.around->port};
   InfoLines fields = master != nullptr ? FieldsOfInstance(name, *master, "master")
                                        : FieldsOfInstance(name, down, "s_down,o_down,master");
-  fields.insert(fields.end(),
-                {{"role-reported", "master"},
-                 {"config-epoch", "0"},
-                 {"num-slaves", "0"},
-                 {"num-other-sentinels", std::to_string(OtherSentinels(call, view).size())},
-                 {"quorum", "1"}});
+  fields.insert(fields.end(), {{"role-reported", "master"},
+                               {"config-epoch", "0"},
+                               {"num-slaves", "0"},
+                               {"num-other-sentinels", std::to_string(OtherSentinels(view).size())},
+                               {"quorum", "1"}});
   TellFields(call.reply, fields);
 }
 
@@ -85,7 +75,7 @@ void TellMaster(Call& call, const SentinelView& view) {
 }
 
 void TellMasters(Call& call, const SentinelView& view) {
-  const std::vector<std::string> names = MasterNames(call, view);
+  const std::vector<std::string> names = MasterNames(view);
   call.reply.Array(names.size());
   for (const std::string& name : names) TellMasterNamed(call, view, name);
 }
@@ -99,7 +89,7 @@ void TellMasterAddress(Call& call, const SentinelView& view) {
 }
 
 void TellSentinels(Call& call, const SentinelView& view) {
-  const std::vector<SentinelNode> others = OtherSentinels(call, view);
+  const std::vector<SentinelNode> others = OtherSentinels(view);
   call.reply.Array(others.size());
   for (const SentinelNode& node : others) {
     TellFields(call.reply, FieldsOfInstance(NodeIdOf(node.name), node, "sentinel"));
@@ -115,9 +105,9 @@ void TellSentinelId(Call& call, const SentinelView&) {
 }
 
 void TellQuorum(Call& call, const SentinelView& view) {
-  if (MasterOf(call, view, call.words[2]) == nullptr)
+  if (view.MasterNamed(call.words[2]) == nullptr)
     return call.reply.Error("NOQUORUM this node knows of no node that serves");
-  call.reply.Simple("OK " + std::to_string(OtherSentinels(call, view).size() + 1) +
+  call.reply.Simple("OK " + std::to_string(OtherSentinels(view).size() + 1) +
                     " Sentinels are configured. Each decides by itself");
 }
 
@@ -152,6 +142,11 @@ void TellSentinelHelp(Call& call, const SentinelView&) {
 }
 
 void AboutSentinel(Call& call) {
+  if (!call.around->is_sentinel) {
+    return call.reply.Error("ERR unknown command '" + call.words[0] +
+                            "', because this is a Redis port; Sentinel clients ask the `sentinel` "
+                            "port that the topology gives a node");
+  }
   const auto* const found = std::ranges::find_if(kOfSentinel, [&](const SentinelSubcommand& each) {
     return IsWord(call.words[1], each.name);
   });
@@ -162,12 +157,11 @@ void AboutSentinel(Call& call) {
     return call.reply.Error("ERR wrong number of arguments for 'sentinel|" + Bytes(found->name) +
                             "' command");
   }
-  call.client->has_asked_sentinel = true;
   found->run(call, *call.around->sentinel());
 }
 
 void TellRoleOfSentinel(Call& call) {
-  const std::vector<std::string> names = MasterNames(call, *call.around->sentinel());
+  const std::vector<std::string> names = MasterNames(*call.around->sentinel());
   call.reply.Array(2);
   call.reply.Text("sentinel");
   call.reply.Array(names.size());
@@ -189,8 +183,8 @@ constexpr RedisCommand kSentinelCommands[] = {
      "every node is a master without replicas", kAtSentinel},
     {"sentinel", -2, Use::kConnection, 0, 0, 0, AboutSentinel, "sentinel",
      "A container for Redis Sentinel commands.",
-     "CKQUORUM, GET-MASTER-ADDR-BY-NAME, HELP, MASTER, MASTERS, MYID, REPLICAS, SENTINELS and "
-     "SLAVES; see Sentinel clients",
+     "only at the sentinel port: CKQUORUM, GET-MASTER-ADDR-BY-NAME, HELP, MASTER, MASTERS, MYID, "
+     "REPLICAS, SENTINELS and SLAVES; see Sentinel clients",
      kAtSentinel},
 };
 
@@ -198,8 +192,8 @@ constexpr RedisCommand kSentinelCommands[] = {
 
 InfoLines SentinelSection(const Call& call) {
   const std::shared_ptr<const SentinelView> view = call.around->sentinel();
-  const std::vector<std::string> names = MasterNames(call, *view);
-  const std::string sentinels = std::to_string(OtherSentinels(call, *view).size() + 1);
+  const std::vector<std::string> names = MasterNames(*view);
+  const std::string sentinels = std::to_string(OtherSentinels(*view).size() + 1);
   const auto describe = [&](const std::string& name) {
     const SentinelNode* const master = view->MasterNamed(name);
     const std::string state =

@@ -177,6 +177,15 @@ std::map<std::string, std::string> MasterDirectory::Masters() const {
   return masters;
 }
 
+// A node that has only just returned lacks its name too, but serves whoever is sent to it.
+bool MasterDirectory::IsDisplaced() const {
+  const auto name = names_.find(self_);
+  if (name == names_.end()) return true;
+  const auto master = peers_.find(name->second.master);
+  return master == peers_.end() || StandingOf(master->first, master->second).handicap <
+                                       StandingOf(self_, peers_.at(self_)).handicap;
+}
+
 std::set<std::string> MasterDirectory::NodesToWatch() const {
   std::set<std::string> nodes;
   for (const DirectoryRegion& region : regions_) nodes.insert(names_.at(region.name).master);

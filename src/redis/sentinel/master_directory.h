@@ -1,4 +1,4 @@
-// Decides which node each master name means at the sentinel port (docs/adr/0071-sentinel.md).
+// Decides which node each master name means (docs/adr/0071-sentinel.md).
 //
 //     a region's name     its nodes by id, then those of the next regions
 //     a node's name       the same, but each region's nodes are counted from that node's place
@@ -57,6 +57,8 @@ class MasterDirectory {
 
   // Returns the node of each name. It is empty if no node is able, or this one was just frozen.
   std::map<std::string, std::string> Masters() const;
+  // Whether this node has lost its own name to a fitter one, or for being unable.
+  bool IsDisplaced() const;
   // Returns the nodes that should be asked in every round. The others may take turns.
   std::set<std::string> NodesToWatch() const;
   const NodeStanding& standing() const { return own_; }

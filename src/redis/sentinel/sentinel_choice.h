@@ -1,16 +1,12 @@
-// Which node a Sentinel client is sent to. Every node serves every key, so the "master" is only the
-// best place to be (docs/adr/0071-sentinel.md).
-//
-//     the fittest; of those this node, or one of its region, or one of the nearest region
+// What decides the node that a Sentinel client is sent to. Every node serves every key, so the
+// "master" is only the best place to be (docs/adr/0071-sentinel.md).
 //
 // Fitness is compared, and never judged alone. So a fault that all regions share moves nobody.
 
 #pragma once
 
 #include <compare>
-#include <span>
-#include <string>
-#include <string_view>
+#include <cstdint>
 
 #include "base/time.h"
 
@@ -33,23 +29,6 @@ struct Handicap {
   friend auto operator<=>(const Handicap&, const Handicap&) = default;
 };
 
-enum class Vicinity : std::uint8_t {
-  kSelf,
-  kRegion,
-  kAbroad,
-  kAbroadWithLess,  // That region lacks a database that this one serves.
-};
-
-struct MasterCandidate {
-  std::string name;
-  Handicap handicap{};
-  Vicinity vicinity = Vicinity::kSelf;
-  Duration distance{};
-};
-
-// Returns null if all are unable. `present` is kept unless another is clearly better, and other
-// ties go to the first.
-const MasterCandidate* ChooseMaster(std::span<const MasterCandidate> candidates,
-                                    std::string_view present);
+enum class Vicinity : std::uint8_t { kSelf, kRegion, kAbroad };
 
 }  // namespace meridian::redis

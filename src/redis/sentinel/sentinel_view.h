@@ -31,11 +31,12 @@ struct SentinelNode {
 struct SentinelView {
   std::vector<std::string> master_names;  // SENTINEL MASTERS lists these.
   std::vector<SentinelNode> nodes;        // The nearer ones come first.
-  std::optional<SentinelNode> master;
-  // The node names itself for want of a better one, but is cut off from a home. That home's clients
-  // are named nobody, so that they ask the other sentinels that they know.
+  // A fitter node has taken this one's own name, so the clients of Sentinel have to leave it.
+  bool is_displaced = false;
+  // The node keeps its clients for want of a better one, but is cut off from a home. That home's
+  // clients are named nobody, so that they ask the other sentinels that they know.
   bool is_stranded = false;
-  // At the sentinel port, these names have masters of their own. Any other means the first region.
+  // These names have masters of their own. Any other means the first region.
   std::map<std::string, std::optional<SentinelNode>> masters{};
   std::string first_region{};
 
@@ -46,8 +47,6 @@ struct SentinelView {
     const std::optional<SentinelNode>& named = found->second;
     return named ? &*named : nullptr;
   }
-  const SentinelNode* OwnChoice() const { return master ? &*master : nullptr; }
-  bool NamesSelf() const { return master && master->vicinity == Vicinity::kSelf; }
   friend bool operator==(const SentinelView&, const SentinelView&) = default;
 };
 

@@ -1,6 +1,6 @@
 """An application that knows only Redis: every region has each kind of client.
 
-They find their server with redis-py's Sentinel, which lists the nodes of all regions, their own
+They find their server with redis-py's Sentinel, which lists the sentinels of all regions, their own
 first. They outlive their region, and after any error they pause and go on.
 """
 
@@ -18,7 +18,6 @@ from ..writes import now_ms
 from .history import ACCOUNTS, Call, History, Hold, Transfer, check_sum
 from .regions import HomeRegions
 
-MASTER_NAME = "mymaster"
 TIMEOUT_SECONDS = 2
 PAUSE_SECONDS = 0.1
 LOCK_TTL_MS = 60_000  # It outlasts a failover, so that the new home must know the holder.
@@ -52,8 +51,8 @@ class Client:
 
     def _connect(self) -> Any:
         nodes = [address for region in (self._region, *self._sandbox.others(self._region))
-                 for address in self._sandbox.addresses(region)]
-        return redis.Sentinel(nodes, **OPTIONS).master_for(MASTER_NAME)
+                 for address in self._sandbox.sentinels(region)]
+        return redis.Sentinel(nodes, **OPTIONS).master_for(self._region)
 
     def _pause(self) -> None:
         if self._stop.wait(PAUSE_SECONDS):

@@ -26,7 +26,8 @@ class HomeRegions(Sandbox):
         super().__init__(folder, binaries, environment, COMMAND_SECONDS)
         self.regions = list(FIRST_REGIONS)[:regions]
         self.processes = [process for region in self.regions
-                          for process in region_of(region, FIRST_REGIONS[region], nodes)]
+                          for process in region_of(region, FIRST_REGIONS[region], nodes,
+                                                   has_sentinels=True)]
         self.living: dict[str, int] = {}
         self._cuts: list[tuple[str, str]] = []
         replicas = ", ".join(f"{region}: {min(3, nodes)}" for region in self.regions)
@@ -38,6 +39,9 @@ class HomeRegions(Sandbox):
 
     def addresses(self, region: str) -> list[tuple[str, int]]:
         return [(HOST, node.redis_port) for node in nodes_of(self.processes, region)]
+
+    def sentinels(self, region: str) -> list[tuple[str, int]]:
+        return [(HOST, node.sentinel_port) for node in nodes_of(self.processes, region)]
 
     def others(self, region: str) -> list[str]:
         return [other for other in self.regions if other != region]

@@ -9,15 +9,19 @@ namespace {
 class SentinelCommandsTest : public RedisFixture {
  protected:
   SentinelCommandsTest() {
+    around.is_sentinel = true;
     around.sentinel = [this] { return std::make_shared<const SentinelView>(view_); };
   }
   static auto HasField(const char* name, const Bytes& value) {
     return testing::HasSubstr(Text(name) + Text(value));
   }
 
-  const SentinelNode other_{"eu-west-1", "eu-west", "eu.example", 7231, Vicinity::kAbroad};
-  SentinelView view_{
-      {"mymaster", "jobs"}, {{"us-east-1", "us-east", "us.example", 7131}, other_}, other_};
+  const SentinelNode other_{"eu-west-1",       "eu-west",    "eu.example", 7231,
+                            Vicinity::kAbroad, "eu.example", 7241};
+  SentinelView view_{.master_names = {"mymaster"},
+                     .nodes = {{"us-east-1", "us-east", "us.example", 7131}, other_},
+                     .masters = {{"eu-west", other_}},
+                     .first_region = "eu-west"};
 };
 
 TEST_F(SentinelCommandsTest, AnyNameHasTheMaster) {
@@ -28,12 +32,12 @@ TEST_F(SentinelCommandsTest, AnyNameHasTheMaster) {
                              HasField("ip", "eu.example"), HasField("port", "7231"),
                              HasField("flags", "master"), HasField("num-other-sentinels", "1")));
   EXPECT_EQ(Say("SENTINEL MASTERS"),
-            "*2\r\n" + Say("SENTINEL MASTER mymaster") + Say("SENTINEL MASTER jobs"));
+            "*2\r\n" + Say("SENTINEL MASTER mymaster") + Say("SENTINEL MASTER eu-west"));
   EXPECT_THAT(Say("SENTINEL CKQUORUM any"), testing::StartsWith("+OK 2 "));
 }
 
 TEST_F(SentinelCommandsTest, WithoutAMasterClientsAreToldToAskElsewhere) {
-  view_.master.reset();
+  view_.masters["eu-west"].reset();
   EXPECT_EQ(Say("SENTINEL GET-MASTER-ADDR-BY-NAME any"), "*-1\r\n");
   EXPECT_THAT(Say("SENTINEL MASTERS"), HasField("flags", "s_down,o_down,master"));
   EXPECT_THAT(Say("SENTINEL CKQUORUM any"), testing::StartsWith("-NOQUORUM"));
@@ -45,31 +49,35 @@ TEST_F(SentinelCommandsTest, TheOtherNodesAreSentinelsAndNoneIsAReplica) {
                              HasField("runid", NodeIdOf("eu-west-1"))));
   EXPECT_EQ(Say("SENTINEL MYID"), Text(NodeIdOf("us-east-1")));
   EXPECT_EQ(Say("SENTINEL REPLICAS any\r\nSENTINEL SLAVES any"), "*0\r\n*0\r\n");
+}
+
+TEST_F(SentinelCommandsTest, TheRedisPortIsAMasterAndSendsSentinelClientsToTheOtherPort) {
+  around.is_sentinel = false;
+  EXPECT_THAT(Say("SENTINEL MASTERS"), testing::AllOf(testing::StartsWith("-ERR unknown command"),
+                                                      testing::HasSubstr("`sentinel` port")));
   EXPECT_EQ(Say("ROLE"), "*3\r\n" + Text("master") + Number(0) + "*0\r\n");
 }
 
-TEST_F(SentinelCommandsTest, AtTheSentinelPortTheNameChoosesTheMaster) {
-  around.is_sentinel = true;
+TEST_F(SentinelCommandsTest, TheNameChoosesTheMaster) {
   view_.masters = {{"us-east", view_.nodes[0]}, {"eu-west", other_}, {"ap-south", std::nullopt}};
   view_.first_region = "us-east";
   EXPECT_THAT(Say("SENTINEL MASTER eu-west"), HasField("port", "7231"));
   EXPECT_THAT(Say("SENTINEL MASTER any"), HasField("port", "7131"));
   EXPECT_EQ(Say("SENTINEL GET-MASTER-ADDR-BY-NAME ap-south"), "*-1\r\n");
   EXPECT_THAT(Say("SENTINEL MASTERS"),
-              testing::AllOf(HasField("name", "jobs"), HasField("name", "eu-west")));
+              testing::AllOf(HasField("name", "mymaster"), HasField("name", "eu-west")));
   EXPECT_THAT(Say("INFO sentinel"),
               testing::HasSubstr("name=eu-west,status=ok,address=eu.example:7231"));
 }
 
 TEST_F(SentinelCommandsTest, TheSentinelPortServesNoKeysAndListsOnlyItsLike) {
-  around.is_sentinel = true;
   EXPECT_THAT(Say("INFO server"), testing::HasSubstr("redis_mode:sentinel"));
   EXPECT_THAT(Say("ROLE"), testing::StartsWith("*2\r\n" + Text("sentinel")));
   for (const char* const line : {"GET k", "SELECT 0", "MULTI", "PUBLISH a b"})
     EXPECT_THAT(Say(line), testing::StartsWith("-ERR unknown command")) << line;
-  EXPECT_EQ(Say("SENTINEL SENTINELS any"), "*0\r\n");
-  view_.nodes[1].sentinel_port = 7241;
   EXPECT_THAT(Say("SENTINEL SENTINELS any"), HasField("port", "7241"));
+  view_.nodes[1].sentinel_port = 0;
+  EXPECT_EQ(Say("SENTINEL SENTINELS any"), "*0\r\n");
 }
 
 TEST_F(SentinelCommandsTest, Resp3HasMaps) {
@@ -85,6 +93,7 @@ TEST_F(SentinelCommandsTest, OtherWordsAreRefused) {
 }
 
 TEST_F(SentinelCommandsTest, ARefusedWriteEndsTheConnectionAndItsTransaction) {
+  around.is_sentinel = false;
   bool is_shut = false;
   around.why_read_only = [&](const Client&) { return is_shut ? "drained" : ""; };
   Say("SET a 1\r\nMULTI\r\nSET a 2");

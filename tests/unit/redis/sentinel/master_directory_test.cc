@@ -201,5 +201,24 @@ TEST(MasterDirectoryTest, TheFirstClientIsAnsweredBeforeAnyPeerWasAsked) {
   EXPECT_EQ(directory.Masters().at("a"), "b1");
 }
 
+TEST(MasterDirectoryTest, ANodeIsDisplacedOnlyWhileAFitterOneHasItsName) {
+  SimulatedSentinels system;
+  const MasterDirectory& a1 = system.nodes.at("a1").directory;
+  EXPECT_FALSE(a1.IsDisplaced());
+  system.SetDrained(0, true);
+  system.RunFor(seconds(1));
+  EXPECT_TRUE(a1.IsDisplaced());
+  system.SetDrained(0, false);
+  system.RunFor(seconds(5));
+  ASSERT_EQ(system.MasterOf("a1"), "b1");
+  EXPECT_FALSE(a1.IsDisplaced());
+  for (auto& [name, node] : system.nodes) node.handicap.lacks_home = true;
+  system.RunFor(seconds(10));
+  EXPECT_FALSE(a1.IsDisplaced());
+  system.nodes.at("a1").handicap.is_unable = true;
+  system.RunFor(seconds(5));
+  EXPECT_TRUE(a1.IsDisplaced());
+}
+
 }  // namespace
 }  // namespace meridian::redis

@@ -10,12 +10,12 @@ Instant AtReferralSecond(int second) {
 }
 
 SentinelView ViewThatNames(Vicinity vicinity) {
-  return {.master = SentinelNode{"node", "us", "host", 1, vicinity}};
+  return {.nodes = {{"node", "us", "host", 1, vicinity}}};
 }
 
 bool ReferToChoice(SentinelReferrals& referrals, Instant now, const SentinelView& view,
                    const char* host) {
-  return referrals.Refer(now, view, *view.OwnChoice(), host);
+  return referrals.Refer(now, view, view.nodes.front(), host);
 }
 
 TEST(SentinelReferralsTest, ExplainOnlyConnectionsOfTheSameHostAndTime) {
