@@ -34,9 +34,7 @@ function(meridian_add_included_io variable)
 endfunction()
 
 block(SCOPE_FOR VARIABLES)
-  # The files outside src/client are the header paths of earlier releases.
-  file(GLOB client CONFIGURE_DEPENDS src/client/*.h src/client/*.cc src/io/*.h src/local/topology.h
-       src/node/client_api.h src/node/topology_text.h)
+  file(GLOB client CONFIGURE_DEPENDS src/client/*.h src/client/*.cc)
   meridian_add_included_io(client)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/api/* src/base/* src/crdt/* src/topology/*)
   list(APPEND sources ${client})
@@ -66,10 +64,3 @@ target_compile_features(meridian_sdk PUBLIC cxx_std_20)
 # Warnings about these sources come from the servers' build, and must not fail a parent project's.
 target_compile_options(meridian_sdk PRIVATE -w)
 target_link_libraries(meridian_sdk PUBLIC meridian::dependencies)
-
-if(NOT MERIDIAN_SERVERS)
-  # Projects that link the libraries by their folders' names get the same archive.
-  foreach(folder IN ITEMS api base client crdt io topology)
-    add_library(meridian_${folder} ALIAS meridian_sdk)
-  endforeach()
-endif()

@@ -30,7 +30,6 @@
 #include <string>
 #include <vector>
 
-#include "api/deprecated_names.h"
 #include "client/calls.h"
 #include "io/loop/event_loop.h"
 #include "io/security/credentials.h"

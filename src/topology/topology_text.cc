@@ -361,7 +361,7 @@ class Reader {
           map.LineOf("placement"),
           "placement " + placement + " has no replicas; name another one of \"placements\"");
     }
-    CheckDeprecatedType(map);
+    CheckTypeOfFormat1(map);
     const bool is_in_home = found != topology_.placements.end() && found->IsHome();
     space.policy = static_cast<Policy>(
         map.Choice("policy", {"siblings", "lww"}, is_range || is_in_home ? 1 : 0));
@@ -423,7 +423,7 @@ class Reader {
   }
 
   // Topology files of format 1 say `type: register`, which has no effect.
-  static void CheckDeprecatedType(YamlMap& map) {
+  static void CheckTypeOfFormat1(YamlMap& map) {
     const std::string type = map.Word("type", "register, or left out", "register");
     if (type.empty() || type == "register") return;
     map.Complain(map.LineOf("type"), "\"type\" is " + Quoted(type) +

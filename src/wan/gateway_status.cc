@@ -204,7 +204,6 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["clock"] = clocks_.Json(now, ring_.topology());
   json["rows_fed"] = rows_fed_;
   json["dangling_log_rows"] = dangling_;
-  json["orphaned_log_rows"] = dangling_;  // its deprecated name
   json["lag"] = nlohmann::json::array();
   json["outbound"] = nlohmann::json::array();
   for (const auto& [id, remote] : remotes_) {

@@ -14,26 +14,6 @@ bool Has(const std::string& page, const std::string& line) {
   return ("\n" + page).find("\n" + line + "\n") != std::string::npos;
 }
 
-TEST(MetricsPageTest, ARenamedMetricKeepsItsOldNameLabelsAndUnit) {
-  const auto seconds = [](const char* name, std::int64_t value, std::uint64_t scale) {
-    return Metric{MetricKind::kGauge, name, "Help.", {{"of", "a"}}, value, scale};
-  };
-  const std::string page = MetricsPage(
-      {{{seconds("meridian_node_peer_silent_seconds", 2'500'700, api::kMicroseconds),
-         seconds("meridian_node_peer_read_p95_seconds", 750, api::kMicroseconds),
-         seconds("meridian_gateway_lag_seconds", 1250, api::kMilliseconds),
-         Metric{MetricKind::kCounter, "meridian_node_dangling_log_rows_total", "Rows.", {}, 3}}}},
-      {});
-  for (const char* line : {"meridian_node_peer_silent_milliseconds{of=\"a\"} 2500",
-                           "meridian_node_peer_read_p95_microseconds{of=\"a\"} 750",
-                           "meridian_gateway_lag_milliseconds{of=\"a\"} 1250",
-                           "meridian_gateway_lag_seconds{of=\"a\"} 1.25",
-                           "# TYPE meridian_node_orphaned_log_rows_total counter",
-                           "meridian_node_orphaned_log_rows_total 3"}) {
-    EXPECT_TRUE(Has(page, line)) << line << '\n' << page;
-  }
-}
-
 TEST(MetricsPageTest, ShowsCountersAndGaugesWithHelpAndLabels) {
   const std::string page = MetricsPage(
       {{{Metric{MetricKind::kCounter, "meridian_puts_total", "Puts.", {{"level", "one"}}, 3},

@@ -21,10 +21,7 @@ class MetricsTest : public ::testing::Test {
   }
   void Check(const std::string& page) const {
     std::ofstream(cluster_.directory() + "/page") << page;
-    // Three released names are not in base units and have to stay. All else about them is checked.
-    const auto checked = cluster_.Shell(
-        "sed -E 's/(node_peer_silent_milli|node_peer_read_p95_micro|gateway_lag_milli)seconds/"
-        "\\1_deprecated/' page | promtool check metrics");
+    const auto checked = cluster_.Shell("promtool check metrics < page");
     EXPECT_EQ(checked.code, 0) << checked.output;
     EXPECT_EQ(checked.output, "");
   }

@@ -11,8 +11,6 @@
 #include <map>
 #include <sstream>
 
-#include "io/http/deprecated_metrics.h"
-
 namespace meridian::io {
 namespace {
 
@@ -136,7 +134,6 @@ std::string MetricsPage(const std::vector<api::MetricSet>& sets, const ProcessFi
   Families families;
   for (const api::MetricSet& set : sets) {
     for (const api::Metric& metric : set.metrics) families.Add(metric);
-    for (const api::Metric& metric : DeprecatedMetrics(set)) families.Add(metric);
   }
   using prometheus::MetricType;
   const auto gauge = [&families](const char* name, const char* help, double value) {
