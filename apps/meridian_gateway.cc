@@ -22,7 +22,6 @@ struct Arguments {
   std::string topology;
   std::string name;
   KeyOptions keys;
-  unsigned speaks = kNewestProtocol;
   std::vector<std::string> dial;
   double link_mbit = 0;
 };
@@ -152,7 +151,6 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   options.topology = topology;
   options.self = self;
   options.boot_id = random.Next() | 1;
-  options.protocol_ceiling = static_cast<Protocol>(arguments.speaks);
   wan::GatewayNode machine(std::move(options), log);
 
   io::Driver::Options driver;
@@ -242,7 +240,6 @@ int main(int argc, char** argv) {
                  "This gateway's name in the topology, such as us-east-gw-1")
       ->required();
   meridian::apps::AddKeyOptions(app, arguments.keys);
-  meridian::apps::AddProtocolOption(app, arguments.speaks);
   app.add_option("--dial", arguments.dial,
                  "GATEWAY=HOST:PORT: connect to that gateway at this address instead of the "
                  "topology's; put an IPv6 address in brackets");

@@ -75,8 +75,6 @@ const std::map<std::string, sim::Plant> kPlants{
     {"open-early", sim::Plant::kOpenEarly},
     {"erase-at-cut", sim::Plant::kEraseAtCut},
     {"finalize-early", sim::Plant::kFinalizeEarly},
-    {"finalize-beside-0.3", sim::Plant::kFinalizeBeside03},
-    {"finalize-beside-0.4", sim::Plant::kFinalizeBeside04},
     {"finalize-beside-0.5", sim::Plant::kFinalizeBeside05},
     {"confirm-early", sim::Plant::kConfirmEarly},
     {"hide-remote-rows", sim::Plant::kHideRemoteRows},

@@ -45,7 +45,6 @@ struct Arguments {
   std::string name;
   std::string data;
   KeyOptions keys;
-  unsigned speaks = kNewestProtocol;
   std::vector<std::string> command_line;
   bool salvage = false;
   bool discard_unsynced = false;
@@ -99,7 +98,6 @@ std::vector<Message> SignsOfLifeIn(const topology::Ring& ring) {
 }
 
 void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
-  options.protocol_ceiling = static_cast<Protocol>(arguments.speaks);
   options.receiver.bytes_per_second = arguments.fill_mb * 1'000'000;
   options.receiver.bytes_per_second_gently = arguments.move_mb * 1'000'000;
   options.coordinator.hedge_percent = arguments.hedge_percent;
@@ -419,7 +417,6 @@ int main(int argc, char** argv) {
   arguments.command_line.assign(argv, argv + argc);
   meridian::apps::AddKeyOptions(app, arguments.keys);
   meridian::apps::AddRedisLoginOptions(app, arguments.keys);
-  meridian::apps::AddProtocolOption(app, arguments.speaks);
   meridian::apps::AddLimits(app, arguments);
   meridian::apps::AddConnectionOptions(app, arguments.connections);
   // For tests: what is not synced is lost at kill -9 (io/rocksdb/unsynced_env.h).

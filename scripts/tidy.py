@@ -101,7 +101,6 @@ UNTESTED_FILES = {
     "types/home/database.cc": "tests/unit/redis/home_test.cc",
     "types/home/home_*.cc": "tests/unit/redis/home_test.cc",
     "types/home/rows.cc": "tests/unit/redis/home_test.cc",
-    "types/format2_rows.cc": "tests/scenario/format2_rows_test.cc",
     "types/summary.cc": "tests/property/tally_test.cc",
     "types/tally.cc": "tests/property/tally_test.cc",
     "local/upgrade/upgrade.cc": "tests/scenario/upgrade_test.cc",

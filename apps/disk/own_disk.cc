@@ -209,10 +209,10 @@ void OwnDisk::OnApplied(const WriteBatch& batch, const Storage& disk) {
   if (local::ChangesIdentity(batch)) FollowIdentity(disk);
 }
 
-// Release 0.3 cannot salvage blob files, so they wait until it can no longer open the disk.
+// An old disk gets no blob files while its own release can still be started on it.
 void OwnDisk::FollowIdentity(const Storage& disk) {
   CopyIdentity(disk);
-  if (!Supports(local::FormatOfDisk(disk), Capability::kBlobFiles)) return;
+  if (local::FormatOfDisk(disk) < kOldestRunningFormat) return;
   const Result<Done> used = storage_->UseBlobFiles();
   if (!used) log_.Write(Severity::kWarning, used.error().message);
 }

@@ -160,15 +160,6 @@ std::string ZmqEndpoint(const topology::Address& address) {
   return "tcp://" + ToString(address);
 }
 
-void AddProtocolOption(CLI::App& app, unsigned& speaks) {
-  app.add_option("--protocol", speaks,
-                 "Use at most this protocol version, but at least what the system's format needs; "
-                 "the newest is " +
-                     std::to_string(kNewestProtocol))
-      ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))
-      ->envname("MERIDIAN_PROTOCOL");
-}
-
 Process::Process(std::string name, Machine& machine, io::Driver::Options options,
                  Security& security, ConnectionOptions connections)
     : name_(name),

@@ -58,9 +58,6 @@ std::string ZmqEndpoint(const topology::Address& address);
 // The exit status of a server that has served nothing.
 inline constexpr int kCannotStart = 2;
 
-// --protocol: for as long as some processes of the system are still of the release before.
-void AddProtocolOption(CLI::App& app, unsigned& speaks);
-
 struct ConnectionOptions {
   unsigned threads = 0;                // With none, the deciding thread serves the connections too.
   std::size_t connections_max = 1024;  // HTTP may have so many, and Redis as many.
@@ -78,7 +75,7 @@ class Process {
   ~Process();
 
   // Call this before the ring opens. The process announces that protocol, and ends if it has met a
-  // system of format 2. `formats` must outlive this object.
+  // system of a retired format. `formats` must outlive this object.
   void FollowFormat(const local::FormatGossip& formats);
   // Each says on stderr why when it fails.
   bool OpenRing(const topology::Topology& file, const topology::Ring& ring,

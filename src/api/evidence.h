@@ -59,7 +59,7 @@ struct Evidence {
   std::uint32_t share = 0;
   std::uint32_t shares = 0;  // 0: The gateway has no share yet.
   std::vector<LinkEvidence> links;
-  bool has_dots = false;                      // The previous release tells only watermarks.
+  bool has_dots = false;                      // Only gateways know them.
   std::uint64_t age_ms = 0;                   // of the oldest report that `partitions` is made from
   std::vector<PartitionEvidence> partitions;  // of placements that other regions hold too
 

@@ -137,8 +137,4 @@ std::optional<std::size_t> RoomWantedBy(const ClientAnswer& answer) {
   return bytes ? std::optional(*bytes) : std::nullopt;
 }
 
-bool HasEmptyResult(const ClientAnswer& answer) {
-  return BehindEmptyResult(answer) == ByteView();
-}
-
 }  // namespace meridian::api

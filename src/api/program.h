@@ -107,8 +107,5 @@ Bytes EncodeResult(const ProgramResult& result);
 ProgramResult ResultIn(ClientAnswer answer);
 
 std::optional<std::size_t> RoomWantedBy(const ClientAnswer& answer);
-// A sequencer of release 0.3 cannot read a program that names its room. It does nothing, and its
-// result is empty.
-bool HasEmptyResult(const ClientAnswer& answer);
 
 }  // namespace meridian::api

@@ -211,21 +211,6 @@ Objected ElementObjection(const KeyCommand& command) {
                command);
 }
 
-// A node of the previous release could not read a request for a kind that the format lacks. No key
-// has such a kind, so a listing is answered at once.
-Objected FormatObjection(Format format, const KeyCommand& command) {
-  const auto* const list = std::get_if<List>(std::get_if<ReadCommand>(&command));
-  const auto* const expire = WriteIn<Expire>(command);
-  const Kind kind = list != nullptr     ? list->kind
-                    : expire != nullptr ? expire->kind
-                                        : crdt::KindOf(OnKeyOf(command).element);
-  const Format needed = crdt::TraitsOf(kind).format;
-  if (format >= needed) return std::nullopt;
-  if (list != nullptr) return ClientAnswer{.values = {Encode(ElementPage{})}};
-  return BadRequest("this type needs format " + std::to_string(needed) +
-                    ": upgrade all processes, and run `meridian upgrade finalize`");
-}
-
 // The sender of the step may know of a newer topology than this node.
 Objected HomeStepObjection(const topology::Ring& ring, const topology::Namespace* space) {
   const topology::Placement* const home =
@@ -274,9 +259,7 @@ ClientAnswer Refused(Status status, std::string message) {
 
 CommandLimits LimitsIn(const topology::Ring& ring, std::uint64_t budget_bytes) {
   const topology::Limits& stated = ring.topology().limits;
-  const bool may_grow = ring.Supports(Capability::kLargeCommands);
-  return {stated.key_bytes, stated.value_bytes,
-          may_grow ? CommandLimits::GrowthAt(budget_bytes) : 0, !may_grow};
+  return {stated.key_bytes, stated.value_bytes, CommandLimits::GrowthAt(budget_bytes)};
 }
 
 std::size_t CarriedBytesOf(const KeyCommand& command) {
@@ -324,7 +307,6 @@ std::optional<ClientAnswer> PageObjection(std::uint32_t limit) {
 
 std::optional<ClientAnswer> KeyObjection(const topology::Ring& ring, const std::string& space,
                                          const Bytes& key) {
-  if (key.empty() && !ring.Supports(Capability::kLargeCommands)) return EmptyKeyObjection(key);
   if (auto objection = KeySizeObjection(kLargestKeyBytes, key)) return objection;
   return SpaceObjection(ring, space);
 }
@@ -354,7 +336,6 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   const topology::Namespace* space = topology.FindNamespace(on.space);
   if (HasHomeTicket(command)) return HomeStepObjection(ring, space);
   if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
-  if (auto objection = FormatObjection(ring.format(), command)) return objection;
   if (space->grow_only && GoesDown(command)) {
     return Refused(
         Status::kBadRequest,

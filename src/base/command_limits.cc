@@ -40,7 +40,6 @@ std::size_t CommandLimits::GrowthForValue(std::size_t bytes) {
 }
 
 std::string CommandLimits::Exceeded(std::string why) const {
-  if (awaits_upgrade) return OverLimit(std::move(why), "`meridian upgrade finalize` can raise it");
   if (growth == kFullGrowth) return OverLimit(std::move(why));
   return OverLimit(std::move(why), "it grows with --memory, up to " + BudgetTextFor(kFullGrowth));
 }

@@ -61,7 +61,6 @@ struct CommandLimits {
   std::size_t key_bytes = 1024;
   std::size_t value_bytes = std::size_t{1} << 20;
   std::size_t growth = 0;
-  bool awaits_upgrade = false;  // They stay the least while peers may run an earlier release.
 
  private:
   std::size_t Between(std::size_t least, std::size_t most) const {

@@ -2,8 +2,8 @@
 //
 //     1   release 0.1, which only `meridian migrate` reads
 //     2   release 0.2; this release opens its disks and backups, but does not run it
-//     3   release 0.3; this release runs it too
-//     4   release 0.4; this release runs it too
+//     3   release 0.3; the same
+//     4   release 0.4; the same
 //     5   release 0.5; this release runs it too
 //     6   this release, once an upgrade is finalized, or in a new system
 //
@@ -29,7 +29,7 @@ using Format = std::uint8_t;
 // An empty disk has no format until it learns that of its system.
 inline constexpr Format kNoFormat = 0;
 inline constexpr Format kOldestFormat = 2;
-inline constexpr Format kOldestRunningFormat = 3;
+inline constexpr Format kOldestRunningFormat = 5;
 
 struct FormatRelease {
   Format format;
@@ -54,6 +54,11 @@ constexpr bool IsKnownFormat(unsigned format) {
   return format >= kOldestFormat && format <= kNewestFormat;
 }
 
+// Whether this release opens disks of the format without running it.
+constexpr bool IsRetiredFormat(Format format) {
+  return format >= kOldestFormat && format < kOldestRunningFormat;
+}
+
 // An unknown format gets the row of the nearest known one.
 constexpr const FormatRelease& ReleaseOf(Format format) {
   return kFormatReleases[std::size_t{std::clamp(format, kOldestFormat, kNewestFormat)} -
@@ -66,6 +71,9 @@ constexpr std::uint32_t RevisionOf(Format format) {
 constexpr Protocol ProtocolRequiredBy(Format format) {
   return ReleaseOf(format).protocol;
 }
+
+// A release that speaks less knows no format that this one runs.
+inline constexpr Protocol kOldestPeerProtocol = ProtocolRequiredBy(kOldestRunningFormat);
 
 inline constexpr std::uint32_t kFormatRevision = RevisionOf(kNewestFormat);
 inline constexpr std::uint32_t kPreviousFormatRevision = RevisionOf(kPreviousFormat);

@@ -25,9 +25,5 @@ inline constexpr Protocol kOldestProtocol = 1;
 inline constexpr Protocol kNewestProtocol = 6;
 // The first that has compressed frames.
 inline constexpr Protocol kCompressedFrames = 2;
-// The first that knows format 3, and the messages that agree on it.
-inline constexpr Protocol kFormatProtocol = 3;
-// The first that has the messages of loading.
-inline constexpr Protocol kLoadingProtocol = 4;
 
 }  // namespace meridian

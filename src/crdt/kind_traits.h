@@ -9,8 +9,6 @@
 #include <iterator>
 #include <string_view>
 
-#include "base/capability.h"
-
 namespace meridian::crdt {
 
 // What a key may be: outside a home, several of these at the same time.
@@ -53,28 +51,24 @@ struct KindTraits {
   std::string_view http_name;   // This is the first part of its path, and its name in listings.
   Entries entries = Entries::kNone;
   std::string_view entry_name{};
-  Format format = kOldestFormat;  // No system of an earlier format stores it.
-  char event_class = '$';         // This is its letter in Redis' notify-keyspace-events.
-  std::string_view encoding{};    // OBJECT ENCODING replies with this, unless it is a string.
+  char event_class = '$';       // This is its letter in Redis' notify-keyspace-events.
+  std::string_view encoding{};  // OBJECT ENCODING replies with this, unless it is a string.
   Waking waking = Waking::kNone;
 };
 
 inline constexpr KindTraits kKindTraits[] = {
     {Kind::kRegister, '\0', Shape::kString, "string", "kv"},
-    {Kind::kSet, 's', Shape::kSet, "set", "set", Entries::kNames, "member", kOldestFormat, 's',
-     "hashtable"},
-    {Kind::kMap, 'm', Shape::kHash, "hash", "map", Entries::kValues, "field", kOldestFormat, 'h',
-     "hashtable"},
+    {Kind::kSet, 's', Shape::kSet, "set", "set", Entries::kNames, "member", 's', "hashtable"},
+    {Kind::kMap, 'm', Shape::kHash, "hash", "map", Entries::kValues, "field", 'h', "hashtable"},
     {Kind::kCounter, 'c', Shape::kString, "string", "counter"},
-    {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member",
-     kOldestFormat, 'z', "skiplist", Waking::kElements},
-    {Kind::kHyperLogLog, 'h', Shape::kString, "string", "hll", Entries::kMaxima, "block",
-     FirstFormatWith(Capability::kHyperLogLogs)},
+    {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member", 'z',
+     "skiplist", Waking::kElements},
+    {Kind::kHyperLogLog, 'h', Shape::kString, "string", "hll", Entries::kMaxima, "block"},
     // The kinds without a path do not merge, so only homes have them. They come last.
-    {Kind::kList, 'l', Shape::kList, "list", "", Entries::kNone, "element",
-     FirstFormatWith(Capability::kHomes), 'l', "quicklist", Waking::kElements},
-    {Kind::kStream, 'x', Shape::kStream, "stream", "", Entries::kNone, "entry",
-     FirstFormatWith(Capability::kHomes), 't', "stream", Waking::kSignals},
+    {Kind::kList, 'l', Shape::kList, "list", "", Entries::kNone, "element", 'l', "quicklist",
+     Waking::kElements},
+    {Kind::kStream, 'x', Shape::kStream, "stream", "", Entries::kNone, "entry", 't', "stream",
+     Waking::kSignals},
 };
 
 // These two are about the kinds that merge, which alone have elements and appear in requests.

@@ -150,7 +150,6 @@ void Member::NoteEndOfHome(Instant now, const Message& append) {
 
 Pulse Member::PulseFor(RegionId region, Message::Kind kind) const {
   const State& own = memory_.state;
-  if (!memory_.settings.serves_reads) return {};
   if (kind == Message::Kind::kAppend) return memory_.peers.at(region).echoed_pulse;
   if (own.is_home || region != own.promised.home.region) return {};
   const std::int64_t at_ms = Milliseconds(memory_.stepped_at.time_since_epoch());
@@ -204,7 +203,7 @@ Instant Member::StepDueAtHome(Instant now) const {
   for (const auto& [region, peer] : memory_.peers) {
     const Progress& progress = peer.progress;
     if (!memory_.SendsTo(now, region)) continue;
-    if (progress.WantedPage(memory_.settings.streams_pages)) return kLongAgo;
+    if (progress.WantedPage()) return kLongAgo;
     if (progress.WantsEntries(own, own.last.at.index)) return kLongAgo;
     due = std::min(due, progress.rewinds_at());
     if (!progress.is_matched() && !progress.is_copying())
@@ -451,8 +450,7 @@ Message Member::MessageTo(RegionId region, Message::Kind kind) const {
   const Standing& theirs = memory_.peers.at(region).standing;
   const Notes& notes = memory_.settings.notes;
   const Position& followed = memory_.followed;
-  const bool echoes =
-      memory_.settings.echoes_beats && followed.term == own.promised && followed > own.last.at;
+  const bool echoes = followed.term == own.promised && followed > own.last.at;
   return {kind,
           {own.id, own.serial, own.condition, memory_.has_rows, own.promised, own.is_home,
            own.last.at, own.last.time_ms, own.cursor},
@@ -482,7 +480,7 @@ Append& Member::AppendTo(RegionId region) {
 
 std::vector<Addressed> Member::BusyNotices() const {
   std::vector<Addressed> notices;
-  if (!memory_.settings.echoes_beats || !memory_.Leads(memory_.state)) return notices;
+  if (!memory_.Leads(memory_.state)) return notices;
   notices.reserve(memory_.peers.size());
   for (const auto& [region, peer] : memory_.peers)
     notices.push_back({region, MessageTo(region, Message::Kind::kBusy), true});

@@ -118,7 +118,7 @@ bool Memory::SendsTo(Instant now, RegionId region) const {
       settings.notes.fitness < Fitness::kLowOnSpace && StandbyOutOfSpace(now) == RegionId{})
     return false;
   // A standby is silent while it writes a large entry.
-  if (settings.echoes_beats && now - large_entry_at < kLeaseByEchoes) return true;
+  if (now - large_entry_at < kLeaseByEchoes) return true;
   return (peer != nullptr && now - peer->heard_at < kSendsUnheardFor) || now - reign_began < kGrace;
 }
 

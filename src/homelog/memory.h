@@ -42,9 +42,6 @@ struct Settings {
   std::set<RegionId> leaving{};               // These members are to hand their part over.
   bool survives_region = false;
   std::uint64_t log_bytes_max = 0;  // With 0 the log waits for every member.
-  bool streams_pages = false;       // Every member keeps a page that has come too early.
-  bool echoes_beats = false;
-  bool serves_reads = false;  // Every member knows pulses, and nearest reads.
   // An entry is large beyond either of these. For others, a failover loses at most one lease.
   std::size_t usual_entry_bytes = CommandLimits().home_written_bytes();
   std::size_t usual_entry_rows = CommandLimits().home_written_rows();

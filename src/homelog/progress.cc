@@ -67,11 +67,11 @@ void Progress::OnPageSent(Instant now, const Page& page) {
   pages_.OnSent(now, page);
 }
 
-std::optional<PageOrder> Progress::WantedPage(bool streams) const {
-  if (!cursor_ || (!streams && !pages_.empty())) return std::nullopt;
+std::optional<PageOrder> Progress::WantedPage() const {
+  if (!cursor_) return std::nullopt;
   std::optional<Bytes> from = pages_.empty() ? cursor_ : pages_.Next();
   if (!from) return std::nullopt;
-  return PageOrder{*std::move(from), streams ? pages_.rows_of_next() : Budget::kRowsMax};
+  return PageOrder{*std::move(from), pages_.rows_of_next()};
 }
 
 Instant Progress::rewinds_at() const {

@@ -47,8 +47,8 @@ class Progress {
   bool KeepsUp(const State& home) const { return is_complete_ && sent_ >= home.last.at.index; }
   // Whether entries up to `last` have to be read from the rows for it.
   bool WantsEntries(const State& home, std::uint64_t last) const;
-  // Returns its next page, if that is to be sent now. Without `streams`, one is sent at a time.
-  std::optional<PageOrder> WantedPage(bool streams) const;
+  // Returns its next page, if that is to be sent now.
+  std::optional<PageOrder> WantedPage() const;
   bool is_copying() const { return cursor_.has_value(); }
   // It may still need the entries after the returned index.
   std::uint64_t Pin(const State& home) const;

@@ -136,7 +136,7 @@ void Step::Lead() {
 // The requests of this batch send their entries themselves, unless their outcome is lost. Those are
 // found at the next beat.
 void Step::Supply(RegionId region, const Progress& progress) {
-  if (const std::optional<PageOrder> page = progress.WantedPage(settings_.streams_pages)) {
+  if (const std::optional<PageOrder> page = progress.WantedPage()) {
     Rows::Listing listing = copy_.rows().List(page->from, {}, page->rows_max);
     result_.pages[region] = {memory_.peers.at(region).standing.copy, page->from,
                              std::move(listing.until), own_.last, std::move(listing.rows)};

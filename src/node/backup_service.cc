@@ -50,23 +50,6 @@ void LeaveOutKnown(api::BackupPage& page, const crdt::SeenVector& known) {
   }
 }
 
-void WrapPageForFormat2(api::BackupPage& page, local::Replica& replica) {
-  types::KeyView view({}, replica.summaries().NowMs());
-  Bytes viewed;
-  for (crdt::RowUpdate& one : page.rows) {
-    const Bytes& element = one.key.element;
-    const crdt::Kind kind = crdt::KindOfLife(element).value_or(crdt::KindOf(element));
-    if (kind != crdt::Kind::kRegister) {
-      const crdt::RowKey life = one.key.With(crdt::LifeElement(kind));
-      if (Bytes storage_key = StorageKey(life); storage_key != viewed) {
-        viewed = std::move(storage_key);
-        view.SetHeader(kind, replica.Read(life, life.token()));
-      }
-    }
-    one.row = types::WrapForFormat2(view, element, std::move(one.row));
-  }
-}
-
 }  // namespace
 
 BackupService::BackupService(const Turn& turn, local::Replica& replica)
@@ -112,10 +95,10 @@ std::optional<api::ClientAnswer> BackupService::ObjectionTo(crdt::PartitionKey p
   return Refused(api::Status::kUnavailable, "this node is bootstrapping");
 }
 
-// Only the command line of format 2 asks for rows in this way. Those up to release 0.5 find the
-// replicas so, before they read or restore any row, and they cannot decode all rows of format 6.
+// Release 0.5 asks in this way, without rows, to find the replicas before it reads or restores any
+// row. It cannot decode all rows of format 6.
 api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
-  if (!read.with_rows && replica_.ring().Supports(Capability::kCommutingUpdates)) {
+  if (read.with_rows || replica_.ring().Supports(Capability::kCommutingUpdates)) {
     return Refused(api::Status::kBadRequest,
                    "this `meridian` is too old to back up or restore a system of format " +
                        std::to_string(replica_.ring().format()) +
@@ -123,8 +106,6 @@ api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
   }
   api::RootedPage rooted;
   if (auto refusal = ReadInto(read, rooted)) return *refusal;
-  WrapPageForFormat2(rooted.page, replica_);
-  LeaveOutKnown(rooted.page, read.known);
   return {.values = {Encode(rooted.page)}};
 }
 

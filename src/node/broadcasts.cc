@@ -74,7 +74,7 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
 void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
   const topology::Namespace* const found = ring_.topology().FindNamespace(space);
   if (found != nullptr) publications_.Publish(now.monotonic, found->placement, body);
-  const bool is_numbered = last_id_ != 0 && ring_.Supports(Capability::kNumberedBroadcasts);
+  const bool is_numbered = last_id_ != 0;
   if (is_numbered) timers_.Arm(now.monotonic + kPatience, ++last_id_);
   const Bytes message = is_numbered ? Pack(RegionalPublication(ring_.self(), last_id_, body))
                                     : Pack(local::Notify{0, body});
@@ -116,11 +116,9 @@ void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
   turn_.Tell({last_notice_, std::move(body)});
 }
 
-// Ids are noted in any format, so that the end of an upgrade does not look like a gap.
 void Broadcasts::OnNotify(Moment now, ProcessId from, local::Notify message) {
   const local::Publication numbered = RegionalPublication(from, message.id, Bytes());
-  if (publications_.Receive(now.monotonic, numbered).has_gap &&
-      ring_.Supports(Capability::kNumberedBroadcasts)) {
+  if (publications_.Receive(now.monotonic, numbered).has_gap) {
     ++gaps_;
     turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
   }
@@ -154,7 +152,7 @@ void Broadcasts::Tick(Moment now) {
   TellOfLoss(now);
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     askers_.erase(id);
-    if (id == last_id_ && ring_.Supports(Capability::kNumberedBroadcasts)) {
+    if (id == last_id_) {
       const Bytes beat = Pack(RegionalPublication(ring_.self(), id, std::nullopt));
       for (const ProcessId process : Listeners()) {
         if (process != ring_.self()) turn_.Send(process, beat);

@@ -225,9 +225,6 @@ void ClientService::Admit(Moment now, Waiting&& waiting, api::KeyCommand&& comma
   if (const auto refusal = ObjectionTo(waiting.origin, command)) {
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
-  // A node of the previous release would refuse it.
-  if (api::IsNearestRead(command) && !ring_.Supports(Capability::kNearestReads))
-    api::OnKeyOf(command).options.level = api::Level::kLocalQuorum;
   if (!ring_.Supports(Capability::kCommutingUpdates))
     api::OnKeyOf(command).options.keeps_halves_apart = false;
   auto resolved = Resolve(ring_, signer_, std::move(command));

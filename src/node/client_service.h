@@ -243,7 +243,7 @@ class ClientService final : public local::Part {
                                                const api::KeyCommand& command) const;
 
   local::Shortage ShortageOf(const KeyRequest& request) const {
-    return ShortageFor(request, {options_.Room(ring_), Self()}, liveness_);
+    return ShortageFor(request, {options_.Room(), Self()}, liveness_);
   }
   bool IsSequencerOf(Moment now, crdt::PartitionKey partition) const;
   NodeId Self() const { return {ring_.self().number}; }

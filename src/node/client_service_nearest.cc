@@ -65,8 +65,7 @@ local::NeededDots ClientService::NoteSuccess(const Waiting& waiting) {
     own_writes_.OnRanHere(request);
     return {};
   }
-  if (!request.is_step || !ring_.Supports(Capability::kNearestReads) ||
-      !own_writes_.HasFilledCopy(request.partition)) {
+  if (!request.is_step || !own_writes_.HasFilledCopy(request.partition)) {
     return {};
   }
   return {local::UnsettledDots(coordinator_.replica().log(), request.partition)};

@@ -79,7 +79,7 @@ bool DiskIntake::Fit(DiskRoom room, ProcessId from, local::RingMessage& message)
 
 void AddressRows(const topology::Ring& ring, const local::Liveness& liveness,
                  std::vector<Outgoing>& messages) {
-  if (messages.empty() || !ring.Supports(Capability::kAddressedRows)) return;
+  if (messages.empty()) return;
   if (std::ranges::none_of(ring.topology().placements, &topology::Placement::HasLog)) return;
   for (Outgoing& outgoing : messages) {
     Message& message = outgoing.message;

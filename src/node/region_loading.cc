@@ -140,11 +140,8 @@ void RegionLoading::FollowView(Moment) {
   are_vouchers_judged_ = false;
 }
 
-void RegionLoading::Meet(ProcessId from, Protocol speaks) {
-  const bool can_be_asked = std::min(speaks, formats_.speaks()) >= kLoadingProtocol;
-  const auto [peer, is_first] = peers_.try_emplace(from);
-  if (!is_first && peer->second.can_be_asked == can_be_asked) return;
-  peer->second = {can_be_asked, !can_be_asked && from.role == Role::kNode};
+void RegionLoading::Meet(ProcessId from) {
+  if (!peers_.try_emplace(from).second) return;
   are_vouchers_judged_ = false;
   if (doubt_ != Doubt::kNone || withholds_) Ask(from);
 }
@@ -153,7 +150,7 @@ void RegionLoading::Meet(ProcessId from, Protocol speaks) {
 // only restarted usually vouch before it begins, and then no other region has to be asked.
 void RegionLoading::Ask(ProcessId peer) {
   const bool spares_gateways = is_joining_ || (is_returning_ && !has_begun_);
-  if (!peers_.at(peer).can_be_asked || (peer.role == Role::kGateway && spares_gateways)) return;
+  if (peer.role == Role::kGateway && spares_gateways) return;
   turn_.Send(peer, Pack(local::LoadingQuestion{nonce_, IsLoading(), Details()}));
 }
 
@@ -218,14 +215,8 @@ bool RegionLoading::AwaitsAnswers(Moment now, bool has_order) const {
     return true;
   }
   return std::ranges::any_of(peers_, [](const auto& peer) {
-    return peer.first.role == Role::kNode && peer.second.can_be_asked && !peer.second.has_answered;
+    return peer.first.role == Role::kNode && !peer.second.has_answered;
   });
-}
-
-void RegionLoading::OnReturn(Moment now, ProcessId gateway, const local::RegionReturn& told) {
-  const auto peer = peers_.find(gateway);
-  if (peer == peers_.end() || peer->second.can_be_asked) return;
-  OnAnswer(now, gateway, {nonce_, told.holds_all, 0, told.missing});
 }
 
 // A region that has heard of no format cannot learn it, so it takes the oldest that it can run.
@@ -240,7 +231,7 @@ void RegionLoading::Force(Moment now, RequestTag tag) {
 // A region that comes to a finalized system waits for that format. One that serves already is not
 // held up while an upgrade is finalized.
 bool RegionLoading::HasFormat() const {
-  if (!ring_.IsKnown() || !ring_.Supports(Capability::kSequencers)) return false;
+  if (!ring_.IsKnown() || !ring_.HasRunningFormat()) return false;
   return !HoldsHomes() || ring_.format() >= formats_.known();
 }
 

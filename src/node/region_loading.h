@@ -20,9 +20,6 @@
 //
 // It then refuses all requests for them, counts in no read quorum, and mints no dots for them. The
 // answers tell which incarnations it has used there. Homes are not affected.
-//
-// Peers of release 0.3 cannot be asked. Its nodes always vouch, and its gateways are believed when
-// they say that the region has returned.
 
 #pragma once
 
@@ -67,8 +64,8 @@ class RegionLoading final : public local::Part {
   void Begin(Moment now, bool is_outdated);
 
   // Call this with every message.
-  void Heard(ProcessId from, Protocol speaks) {
-    if (IsAsking() || !has_begun_) Meet(from, speaks);
+  void Heard(ProcessId from) {
+    if (IsAsking() || !has_begun_) Meet(from);
   }
   // `incarnation` is the asker's highest in this node's copies of shared placements.
   void OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question,
@@ -78,7 +75,6 @@ class RegionLoading final : public local::Part {
   // Whether a node that was asked has yet to answer, in the first moments of this start. A gateway
   // may be the only one to remember a home, so then its first order is awaited too.
   bool AwaitsAnswers(Moment now, bool has_order) const;
-  void OnReturn(Moment now, ProcessId gateway, const local::RegionReturn& told);
   // An operator lets the region go on alone. The reply waits for that, but at most a second.
   void Force(Moment now, RequestTag tag);
 
@@ -120,7 +116,6 @@ class RegionLoading final : public local::Part {
   // These numbers are stored.
   enum class Doubt : std::uint8_t { kNone = 0, kRows = 1, kFormat = 2 };
   struct Peer {
-    bool can_be_asked = false;
     bool vouches = false;
     bool has_answered = false;
     bool is_returning = false;
@@ -143,7 +138,7 @@ class RegionLoading final : public local::Part {
   void Enter(Moment now);
   void Prove();
   void Store();
-  void Meet(ProcessId from, Protocol speaks);
+  void Meet(ProcessId from);
   void Ask(ProcessId peer);
   void AskAll(Role role);
   bool HasFormat() const;

@@ -134,7 +134,7 @@ void RingNode::OnFirstOrder(Moment now, const local::FeedOrder& order) {
 
 void RingNode::SettleLoading() {
   if (!loading_.HasWork()) return;
-  const bool has_room = options_.Room(ring_) != DiskRoom::kNone;
+  const bool has_room = options_.Room() != DiskRoom::kNone;
   const auto is_empty = [this](crdt::PartitionKey key) {
     return !replica_.Lacks(key) && replica_.log().Seen(key).empty();
   };
@@ -202,7 +202,7 @@ void RingNode::Leave(Moment now) {
   if (!is_open_) return;
   detector_.Leave(now);
   clients_.Leave();
-  if (options_.Room(ring_) != DiskRoom::kNone) replica_.log().Checkpoint();
+  if (options_.Room() != DiskRoom::kNone) replica_.log().Checkpoint();
 }
 
 void RingNode::Receive(Moment now, Message message) {
@@ -222,7 +222,7 @@ void RingNode::Receive(Moment now, Message message) {
     broadcasts_.Heard(now, message.from);
   }
   view_change_.Heard(now, message.from);
-  loading_.Heard(message.from, message.speaks);
+  loading_.Heard(message.from);
   Decode(now, std::move(message));
 }
 
@@ -253,7 +253,7 @@ void RingNode::Decode(Moment now, Message message, local::Addressee addressee) {
 void RingNode::Take(Moment now, ParkedWork<Arrival>::Item arrival) {
   const local::RingMessage& message = arrival.work.message;
   if (local::NeedsOf(message).room &&
-      !disk_intake_.Fit(options_.Room(ring_), arrival.work.envelope.from, arrival.work.message)) {
+      !disk_intake_.Fit(options_.Room(), arrival.work.envelope.from, arrival.work.message)) {
     ++refused_for_room_;
     return;
   }
@@ -417,7 +417,7 @@ void RingNode::TellOfPeers() {
 }
 
 void RingNode::FollowHealth(Moment now) {
-  health_.Look(now, options_.Room(ring_));
+  health_.Look(now, options_.Room());
   detector_.SetHealth(health());
   replica_.SetRoom(health().room);
   hints_.SetDiskFull(health().room != DiskRoom::kPlenty);
@@ -487,7 +487,7 @@ Output RingNode::TakeOutput() {
   Output output = turn_.Take();
   sync_by_ =
       turn_.HasDeferredSync() ? std::min(sync_by_, now_.monotonic + kLazyWritesWait) : kNever;
-  if (ring_.Supports(Capability::kBundles)) local::BundleByPeer(output.messages);
+  local::BundleByPeer(output.messages);
   AddressRows(ring_, liveness_, output.messages);
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =

@@ -29,7 +29,7 @@ bool IsServedWhileHeld(const api::AdminCommand& command) {
   const auto is_one_of = [&]<class... T>(const T&...) {
     return (std::holds_alternative<T>(command) || ...);
   };
-  // Release 0.2 could be started again, and would accept a token that was revoked.
+  // The earlier release could be started again, and would accept a token that was revoked.
   if (const auto* logged = std::get_if<api::AdminLogCommand>(&command)) {
     return !std::holds_alternative<api::RevokeToken>(*logged);
   }
@@ -68,12 +68,13 @@ auto RingNode::ForBackups(RequestTag tag) {
   };
 }
 
-// A new system of one region, and one of format 2, wait only for the format: a part of their start.
+// A new system of one region, and one on old disks, wait only for the format: a part of their
+// start.
 api::ClientAnswer RingNode::ServesAnswer() const {
   if (IsHeld()) return loading_.Refusal();
   api::ClientAnswer answer = ReadyAnswer(now_, ring_, replica_, detector_);
-  const bool is_starting = loading_.IsLoading() &&
-                           (ring_.topology().regions.size() == 1 || upgrade_.began_in_format_2());
+  const bool is_starting =
+      loading_.IsLoading() && (ring_.topology().regions.size() == 1 || upgrade_.has_old_disk());
   const bool refuses = is_starting || loading_.withholds();
   return answer.status == api::Status::kOk && refuses ? loading_.Refusal() : answer;
 }
@@ -111,7 +112,7 @@ auto RingNode::ForVerdicts(RequestTag tag) {
       },
       [=](const api::GetEvidence&) { reply(evidence); },
       [=, this](const api::AdmitClients&) {
-        if (upgrade_.gossip().MeetsFormat2()) {
+        if (upgrade_.gossip().MeetsRetiredFormat()) {
           return turn_.Reply(tag, api::EncodeAnswer(loading_.Refusal()));
         }
         region_readiness_.Admit();

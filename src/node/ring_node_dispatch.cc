@@ -142,7 +142,7 @@ void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder
   news.has_loaded = loading_.lost_homes().HasLoaded();
   feed_.OnOrder(now, gateway, order, news);
   // A gateway takes a node for healthy unless it has heard otherwise lately.
-  if (health().fitness() > Fitness::kSlow && ring_.Supports(Capability::kHealthNotices))
+  if (health().fitness() > Fitness::kSlow)
     turn_.Send(gateway, Pack(local::LiveGossip{false, {detector_.own()}, true}));
 }
 
@@ -247,12 +247,8 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
         loading_.OnQuestion(now, from, m, disk_check_.SharedIncarnationOf({from.number}));
       },
       [=, this](const local::LoadingAnswer& m) { OnLoadingAnswer(now, from, m); },
-      [=, this](const local::RegionReturn& m) {
-        loading_.OnReturn(now, from, m);
-        region_readiness_.OnReturn(m);
-      },
+      [](const local::RegionReturn&) {},  // It comes only as a part of the next one.
       [=, this](const local::RegionStanding& m) {
-        loading_.OnReturn(now, from, m.returned);
         region_readiness_.OnStanding(now, from, m);
         budget_.OnStanding(now, m);
       },
@@ -274,8 +270,7 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
     // that knows no incarnation would take the refusal for one of its view, and ask here again at
     // once.
     const auto refuse = [&](const auto* forward) {
-      if (forward != nullptr && forward->incarnation != 0 &&
-          ring_.Supports(Capability::kStartingRefusals)) {
+      if (forward != nullptr && forward->incarnation != 0) {
         turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
       }
     };

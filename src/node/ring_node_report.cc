@@ -26,7 +26,7 @@ api::Report RingNode::Describe() const {
 
 void RingNode::DescribeSelf(api::Report& report) const {
   const bool is_ready = replica_.HasStarted();
-  const DiskRoom room = options_.Room(ring_);
+  const DiskRoom room = options_.Room();
   const std::uint64_t dangling =
       catch_up_.counters().dangling + feed_.dangling() + sender_.dangling();
   std::uint64_t dots = 0;
@@ -47,7 +47,6 @@ void RingNode::DescribeSelf(api::Report& report) const {
   report.Show({"partitions"}, replica_.log().partitions().size());
   report.Show({"mutations_seen"}, dots);
   report.Show({"dangling_log_rows"}, dangling);
-  report.Show({"orphaned_log_rows"}, dangling);  // its deprecated name
   report.Show({"disk_room"}, NameOf(room));
   report.Show({"reads", "expired_requests_dropped"}, ages_.expired());
   report.Gauge("ready", "1 when the node has started.", is_ready ? 1 : 0);

@@ -87,7 +87,7 @@ struct Call {
   Then then;
   struct Pending {
     bool writes = false;    // It can change data.
-    bool has_room = false;  // The sequencer was told the room for its answer.
+    bool has_room = false;  // It is a step, whose sequencer is told the room for its answer.
     std::size_t needed_room = 0;
     std::size_t answer_bytes = 0;
     Instant sent_at = kNever;  // This is set only while it counts against the window of writes.

@@ -196,7 +196,6 @@ class Conversation {
   WriteWindow window_{around_.write_bytes};
   Instant last_event_at_{};  // Requests are taken right after an event.
   bool awaits_memory_ = false;
-  std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
   std::size_t last_write_answer_bytes_ = 0;
   std::size_t asked_ = 0;  // requests at the node
   ReplyQueue replies_;

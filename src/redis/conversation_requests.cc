@@ -19,7 +19,6 @@ namespace {
 constexpr std::size_t kSharedStepRoomMax = std::size_t{1} << 20;
 // Writes to a home with larger answers would use up the room of those that share their request.
 constexpr std::size_t kShareableAnswerBytesMax = 1024;
-constexpr std::size_t kStepsForOlderRelease = 1000;
 
 // `is_read` is false when the node's answer was dropped, and `answer` stands in for it.
 void NoteOutcome(Call& call, std::size_t place, bool is_read) {
@@ -190,9 +189,8 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   api::Command& asked = call.asked[place];
   api::Transact* const step = StepIn(asked);
   if (step != nullptr) {
-    pending.has_room = steps_without_room_ == 0;
-    steps_without_room_ -= pending.has_room ? 0 : 1;
-    step->room = pending.has_room ? pending.reserved.room : 0;
+    pending.has_room = true;
+    step->room = pending.reserved.room;
     if (call.database.is_home && api::IsNearestRead(*step)) RequireLogEnd(call, *step);
     if (pending.needed_room != 0 || last_write_answer_bytes_ > kShareableAnswerBytesMax)
       step->is_shareable = false;
@@ -270,10 +268,6 @@ void Conversation::LeaveWindow(Call::Pending& pending, api::Status status) {
 
 bool Conversation::Judge(Call& call, std::size_t place) {
   api::ClientAnswer& answer = call.answers[place];
-  if (api::HasEmptyResult(answer)) {
-    steps_without_room_ = kStepsForOlderRelease;
-    return false;
-  }
   const std::optional<std::size_t> wanted = api::RoomWantedBy(answer);
   if (wanted.value_or(0) == 0) return true;
   const bool is_shared = !call.followers.empty() && !call.goes_alone;

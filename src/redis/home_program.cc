@@ -205,10 +205,8 @@ class HomeRun {
     slot_.effects().wait = {std::move(blocking.keys), std::move(blocking.group), program_.waited_ms,
                             left_ms, moves ? step_.ticket.sender.region : RegionId{}};
     result_.block = {blocking.timeout_ms, std::move(blocking.words)};
-    if (slot_.terms().renews_waits) {
-      slot_.effects().wait->name = {step_.ticket.sender, step_.ticket.number};
-      result_.numbers = {step_.ticket.number};
-    }
+    slot_.effects().wait->name = {step_.ticket.sender, step_.ticket.number};
+    result_.numbers = {step_.ticket.number};
     return false;
   }
 

@@ -51,7 +51,7 @@ void PairWorkload::Race() {
   const auto is_behind = [&](ProcessId node) {
     if (!cluster_.at(node).up()) return false;
     const topology::Ring& ring = cluster_.ring_node(node).ring();
-    return pair.needs != Capability::kSequencers && !ring.Supports(pair.needs);
+    return pair.needs && !ring.Supports(*pair.needs);
   };
   if (std::ranges::any_of(cluster_.nodes(), is_behind)) return;
   PairRace& race =

@@ -6,7 +6,7 @@
 // A client connects to another node after an error, a crash or a long silence. Replies that come
 // later are still recorded, because each unknown outcome weakens the check. A region replaces a tag
 // after a fallback, which ends what can be judged of it, and after many unknown outcomes, which
-// make the search slow. Nodes below format 3 get only commands on the shared keys.
+// make the search slow. Nodes without a format get only commands on the shared keys.
 //
 // It runs beside the other workloads, and draws from the seed apart from them.
 

@@ -61,8 +61,6 @@ bool Sweeps(std::uint64_t seed, Plant plant) {
 
 Origin OriginOf(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kFinalizeEarly) return Origin::kFormat2;
-  if (plant == Plant::kFinalizeBeside03) return Origin::kFormat3;
-  if (plant == Plant::kFinalizeBeside04) return Origin::kFormat4;
   if (plant == Plant::kFinalizeBeside05) return Origin::kFormat5;
   return plant == Plant::kNothing ? DrawOrigin(Random(HashOf("origin", seed))) : Origin::kFinalized;
 }
@@ -115,19 +113,15 @@ bool HasColdDisks(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing ? HashOf("is cold", seed) % 3 == 0 : plant == Plant::kHideMisses;
 }
 
-bool PredatesHomes(Origin origin) {
-  return origin == Origin::kFormat2 || origin == Origin::kFormat3;
-}
-
 bool HasHome(std::uint64_t seed, Plant plant) {
   if (plant != Plant::kNothing)
     return plant >= Plant::kForgetHomeReceipts && plant <= Plant::kHideGaps;
-  return HashOf("has a home", seed) % 8 == 0 && !PredatesHomes(OriginOf(seed, plant));
+  return HashOf("has a home", seed) % 8 == 0 && !HasOldDisks(OriginOf(seed, plant));
 }
 
-// Releases before 0.4 know no homes, so such a run begins with the newest format.
+// The simulated old disks hold no home, so such a run begins with the newest format.
 void DrawHome(Random random, ClusterOptions& options) {
-  if (PredatesHomes(options.origin)) options.origin = Origin::kFinalized;
+  if (HasOldDisks(options.origin)) options.origin = Origin::kFinalized;
   const RegionId region = random.Pick(options.topology.regions).id;
   AddHome(options.topology, region, random.OneIn(8));
 }
@@ -397,7 +391,7 @@ class Run {
                                [](const Op& op) { return op.fate == Fate::kAcked; });
   }
 
-  // Disks of format 2 stay closed while a region is silent, which may be for the whole storm. The
+  // Old disks stay closed while a region is silent, which may be for the whole storm. The
   // clients then go on, so that the checkers have something to judge.
   void WorkAfterHealing() {
     RunAndLook(options_.storm);

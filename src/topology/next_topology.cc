@@ -123,20 +123,6 @@ PlannedFile PlanFile(const Layout& present, const TopologyFile& file) {
   return {std::move(next), std::move(plan)};
 }
 
-std::optional<RegionId> UndrainedByOldOrder(const Topology& in_force, const Bytes& text) {
-  for (const Region& region : in_force.regions) {
-    if (region.state != RegionState::kDrained) continue;
-    Bytes order = WriteTopology(*WithState(in_force, region.name, RegionState::kServing));
-    for (const std::string_view line : {"    state: serving\n", "    away: false\n"}) {
-      for (std::size_t at = order.find(line); at != Bytes::npos; at = order.find(line, at)) {
-        order.erase(at, line.size());
-      }
-    }
-    if (order == text) return region.id;
-  }
-  return std::nullopt;
-}
-
 Topology AsUnderstood(const Topology& file, const Topology& in_force) {
   TopologyFile stated{file, {}, {}};
   for (const Region& region : file.regions) {

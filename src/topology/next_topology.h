@@ -28,10 +28,6 @@ struct PlannedFile {
 // `present` is a PresentLayout.
 PlannedFile PlanFile(const Layout& present, const TopologyFile& file);
 
-// The region that `text` undrains, if it is exactly the order that `meridian region undrain` of the
-// previous release sends. That order does not state `serving`, but means it.
-std::optional<RegionId> UndrainedByOldOrder(const Topology& in_force, const Bytes& text);
-
 // The file as it would be understood beside `in_force`, under its own epoch. What it has at the
 // default counts as not stated.
 Topology AsUnderstood(const Topology& file, const Topology& in_force);

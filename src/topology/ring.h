@@ -42,6 +42,8 @@ class Ring {
   std::uint64_t view() const { return view_; }
   bool IsKnown() const { return view_ != 0; }
   Format format() const { return format_; }
+  // A region's first view, and one from an old disk, are followed by one with such a format.
+  bool HasRunningFormat() const { return format_ >= kOldestRunningFormat; }
   bool Supports(Capability capability) const { return meridian::Supports(format_, capability); }
   Stage stage() const { return stage_; }
   const Topology& topology() const { return now_.topology; }

@@ -7,17 +7,11 @@
 namespace meridian::topology {
 namespace {
 
-constexpr std::size_t kKeyBytesOfFormat4 = 1024;
-constexpr std::size_t kValueBytesOfFormat4 = std::size_t{4} << 20;
 // The rest of a message is for siblings, and for the rows that travel with this one.
 constexpr std::size_t kConcurrentBytesMax = std::size_t{128} << 20;
 static_assert(kConcurrentBytesMax + kLargestValueBytes < kLargestMessageBytes);
 
 }  // namespace
-
-bool HasLargeSizes(const Limits& limits) {
-  return limits.key_bytes > kKeyBytesOfFormat4 || limits.value_bytes > kValueBytesOfFormat4;
-}
 
 std::string ObjectionToSizes(const Topology& topology) {
   const auto crowded = std::ranges::find_if(topology.placements, [&](const Placement& placement) {

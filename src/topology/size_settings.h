@@ -8,9 +8,6 @@
 
 namespace meridian::topology {
 
-// Whether they are larger than release 0.4 allows.
-bool HasLargeSizes(const Limits& limits);
-
 // Each of these returns a sentence, or nothing. The first says why concurrent values of all regions
 // would not fit into one row, and the second what memory budget the nodes need.
 std::string ObjectionToSizes(const Topology& topology);

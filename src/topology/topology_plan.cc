@@ -185,9 +185,7 @@ void CompareSurvival(const Placement& was, const Placement& is, TopologyPlan& pl
   if (!is.HasLog()) {
     plan.refusals.push_back(home + " has a log, which says where it is; keep `survives: node`");
   } else if (!was.HasLog()) {
-    plan.notes.push_back(home +
-                         " begins a log: its commands wait for a moment, or before format 5 " +
-                         "until each of its regions has this epoch");
+    plan.notes.push_back(home + " begins a log: its commands wait for a moment");
   } else if (is.survives == Survives::kNode) {
     plan.risks.push_back(home + " no longer waits for a second region: with its own it can lose " +
                          "answered writes, and it no longer fails over by itself");

@@ -63,8 +63,6 @@ std::optional<NodeId> CutRelay::ReceiverOf(RegionId region, const crdt::Partitio
   times = is_here ? times + 1 : 0;
   const std::vector<NodeId> lacking = replicas_.Lacking(offer.key, offer.seen);
   if (lacking.empty() || times % kTimesLeftToRing != 0) return std::nullopt;
-  // Before format 5 no report tells a node that is fetching from one that is stuck.
-  if (!ring_.Supports(Capability::kPageStreams)) return lacking.front();
   constexpr std::size_t kOffersToOneNode = 2;
   Told& told = told_[{region, offer.key}];
   const bool was_taken = told.dots.empty() || replicas_.Offers(told.node, offer.key, told.dots);

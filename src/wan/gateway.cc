@@ -120,7 +120,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     Result<WanMessage> decoded = UnpackWanMessage(message.body);
     if (!decoded) return refuse(decoded.error());
     if (!ring_.IsKnown()) return TakeBeforeView(message.from, *decoded);
-    loading_.Heard(now, message.from, std::min(message.speaks, formats_.speaks()));
+    loading_.Heard(now, message.from);
     if (std::holds_alternative<Batch>(*decoded) || std::holds_alternative<BatchPiece>(*decoded) ||
         std::holds_alternative<RegionFillRows>(*decoded)) {
       loading_.HeardRows(now, message.from.region, message.body.size());
@@ -356,7 +356,6 @@ void GatewayNode::OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& a
                              Instant began) {
   life_.OnHoldings(now, from.region, answer, now.monotonic - began);
   exits_.OnHoldings(now, from.region, answer);
-  loading_.OnHoldings(now, from, answer);
 }
 
 // Clients wait, so what is missing is asked for at once instead of at the next exchange.
@@ -454,7 +453,7 @@ void GatewayNode::AckWritten(Moment now) {
 void GatewayNode::Tick(Moment now) {
   now_ = now;
   formats_.Tick(now);
-  if (formats_.MeetsFormat2()) return;
+  if (formats_.MeetsRetiredFormat()) return;
   admin_log_.Tick(now);
   writer_.Tick(now);
   reader_.Tick(now);
@@ -468,7 +467,7 @@ void GatewayNode::Tick(Moment now) {
 }
 
 Instant GatewayNode::NextDeadline() const {
-  if (formats_.MeetsFormat2()) return formats_.NextDeadline();
+  if (formats_.MeetsRetiredFormat()) return formats_.NextDeadline();
   Instant next = std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
                            copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
                            relay_.NextDeadline(), client_traffic_.NextDeadline(),
@@ -484,7 +483,7 @@ Output GatewayNode::TakeOutput() {
     const auto remote = remotes_.find(region);
     if (remote != remotes_.end()) remote->second.OnRerouted();
   }
-  if (Ships() && !formats_.MeetsFormat2()) {
+  if (Ships() && !formats_.MeetsRetiredFormat()) {
     for (auto& [id, remote] : remotes_) remote.Pump(now_, &relay_);
   }
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));

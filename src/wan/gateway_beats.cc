@@ -80,7 +80,7 @@ void GatewayNode::Beat(Moment now) {
   if (view_.ready()) BeatOfAudit(now);
 }
 
-// Before format 5, nodes do not report their pages, and each gateway knows only its own.
+// This gateway may have relayed pages that the nodes have not reported yet.
 std::uint64_t GatewayNode::ReceivedBytes() const {
   return writer_.bytes_stored() + std::max(cuts_.page_bytes(), view_.page_bytes());
 }

@@ -297,7 +297,7 @@ Cases BatchAndIdRoutes() {
 
 Cases AdminRoutes() {
   const std::string token = api::TokenIdFrom("revoked");
-  const std::string backup = api::EncodeCommand(api::ReadBackup{{{1}, {0}}, true, {}, {}});
+  const std::string backup = api::EncodeCommand(api::ReadRootedBackup{{{{1}, {0}}, true, {}, {}}});
   return {
       {kConstant, "GET /health"},
       {kConstant, "GET /ready"},

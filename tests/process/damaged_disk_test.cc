@@ -181,7 +181,7 @@ TEST_F(DamagedDiskTest, ASoleCopyRefusesALogThatWasCutShortAfterACleanStop) {
   EXPECT_EQ(FoundAt(1), kRecords) << "only the checkpoint of the stop was cut";
 }
 
-TEST_F(DamagedDiskTest, LargeValuesGoToBlobFilesFromFormat4OnAndAreSalvagedFromThere) {
+TEST_F(DamagedDiskTest, LargeValuesGoToBlobFilesAndAreSalvagedFromThere) {
   cluster_.emplace(std::vector<std::string>{"us-east"}, 1);
   Must("sed -i 's/us-east: 3/us-east: 1/' topology.yaml");
   {
@@ -191,11 +191,7 @@ TEST_F(DamagedDiskTest, LargeValuesGoToBlobFilesFromFormat4OnAndAreSalvagedFromT
     }
   }
   const std::string up = " MERIDIAN_MEMORY=128M meridian dev up --topology topology.yaml";
-  Must("MERIDIAN_PROTOCOL=3" + up + " && meridian load --format lines large && meridian dev down");
-  EXPECT_FALSE(Store(1).Tables().empty());
-  EXPECT_TRUE(Store(1).Blobs().empty());
-
-  Must(up + " && meridian upgrade finalize && meridian load --format lines large");
+  Must(up + " && meridian load --format lines large");
   Must("meridian dev down");
   const std::size_t blobs = Store(1).Blobs().size();
   ASSERT_GT(blobs, 0U);

@@ -6,6 +6,9 @@
 #include <fstream>
 #include <set>
 
+#include "base/fail_stop.h"
+#include "client/topology_file.h"
+#include "local/transfer/disk_owner.h"
 #include "process/cluster.h"
 #include "process/runbook.h"
 #include "support/alter_rows.h"
@@ -135,18 +138,25 @@ TEST_F(RunbooksTest, GiveUpAPlacement) {
   EXPECT_EQ(cluster.Meridian({"get", "cart", "--region", "us-east"}).code, 0);
 }
 
-// Processes that are held to the previous protocol stand for the previous release.
+// One disk of the previous format tells the empty ones that their system is not finalized.
+void GivePreviousFormat(const Cluster& cluster) {
+  const topology::Topology file = OrStop(client::LoadTopology(cluster.topology_file()));
+  const topology::Region& region = file.regions.front();
+  const ProcessId node = NodeProcess(region.id, region.nodes.front().id);
+  const local::DiskOwner owner = local::DiskOwner::Of(file, node);
+  const std::string path = cluster.directory() + "/home/data/" + owner.name;
+  fs::create_directories(path);
+  const auto disk = OrStop(io::RocksdbStorage::Open({.path = path}));
+  Turn turn(node, *disk);
+  local::SetDiskFormat(turn, owner, kPreviousFormat);
+  OrStop(disk->Apply(turn.Take().writes));
+  OrStop(disk->Close());
+}
+
 TEST_F(RunbooksTest, Upgrade) {
   Cluster cluster({"us-east", "eu-west"});
-  setenv("MERIDIAN_PROTOCOL", "5", 1);
-  const bool is_up = cluster.Up();
-  unsetenv("MERIDIAN_PROTOCOL");
-  ASSERT_TRUE(is_up);
-  // The page shows the restart of one node and one gateway.
-  for (const char* other :
-       {"eu-west-1", "eu-west-2", "eu-west-3", "eu-west-gw-1", "us-east-2", "us-east-3"}) {
-    ASSERT_EQ(cluster.Meridian({"dev", "restart", other}).code, 0);
-  }
+  GivePreviousFormat(cluster);
+  ASSERT_TRUE(cluster.Up());
   Runbook("upgrade").RunAll(cluster);
 }
 

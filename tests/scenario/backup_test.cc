@@ -18,9 +18,15 @@ using api::Status;
 using std::chrono::seconds;
 using testing::ElementsAre;
 
+api::ClientAnswer ReadPage(Scenario& s, ProcessId node, const api::ReadBackup& read) {
+  api::ClientAnswer answer = s.Ask(node, api::ReadRootedBackup{read});
+  for (Bytes& value : answer.values) value = Encode(Decode<api::RootedPage>(value).value().page);
+  return answer;
+}
+
 class BackupTest : public testing::Test {
  protected:
-  Bytes Save() { return s.Ask(kWest, api::ReadBackup{{{1}, {0}}}).values.at(0); }
+  Bytes Save() { return ReadPage(s, kWest, {{{1}, {0}}}).values.at(0); }
   void Wipe() {
     for (const auto act : {&Scenario::Crash, &Scenario::LoseDisk, &Scenario::Restart}) {
       for (std::uint32_t node = 1; node <= 3; ++node) (s.*act)(Scenario::Node(2, node));
@@ -110,7 +116,7 @@ class WholeBackupTest : public BackupTest {
   }
   static Bytes Key(int i) { return "key" + std::to_string(i); }
   api::ClientAnswer PageAt(ProcessId node, const Bytes& after) {
-    return s.Ask(node, api::ReadBackup{{{1}, {0}}, true, after});
+    return ReadPage(s, node, {{{1}, {0}}, true, after});
   }
   static Bytes EndOfPage(const api::ClientAnswer& answer) {
     return Decode<api::BackupPage>(answer.values.at(0)).value().to;
@@ -146,7 +152,7 @@ TEST_F(WholeBackupTest, AnAlteredValueIsRefusedEvenIfTheBackupKnowsItsVersion) {
   const auto status_at = [&](ProcessId node) {
     api::ReadBackup read{{{1}, {0}}, true, {}, known};
     for (;;) {
-      const api::ClientAnswer answer = s.Ask(node, read);
+      const api::ClientAnswer answer = ReadPage(s, node, read);
       if (answer.status != Status::kOk || (read.after = EndOfPage(answer)).empty())
         return answer.status;
     }
@@ -211,8 +217,7 @@ class LaterEpochBackupTest : public FourthRegion {
   std::vector<Bytes> Save(std::uint16_t region) {
     std::vector<Bytes> pages;
     for (std::uint16_t partition = 0; partition < 16; ++partition) {
-      pages.push_back(
-          s.Ask(Scenario::Node(region, 1), api::ReadBackup{{{1}, {partition}}}).values.at(0));
+      pages.push_back(ReadPage(s, Scenario::Node(region, 1), {{{1}, {partition}}}).values.at(0));
     }
     return pages;
   }

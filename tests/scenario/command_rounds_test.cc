@@ -22,7 +22,7 @@ class CommandRounds {
     if (origin != Origin::kFinalized) {
       s.UpgradeAll();
       s.RunFor(std::chrono::seconds(15));
-      EXPECT_EQ(s.cluster().ring({1}).format(), origin == Origin::kFormat4 ? 4 : 5);
+      EXPECT_EQ(s.cluster().ring({1}).format(), kPreviousFormat);
     }
     for (int i = 0; i < 4 * kRounds; ++i) Say(i, {"SET", KeyOfRound(i), "first"});
     s.cluster().network().Watch([this](const Message& message) {
@@ -81,11 +81,9 @@ RedisWords GetOfRound(int round) {
 // An upgraded system has the same counts before it is finalized.
 class CommandRoundsTest : public testing::TestWithParam<Origin> {};
 
-INSTANTIATE_TEST_SUITE_P(, CommandRoundsTest,
-                         testing::Values(Origin::kFinalized, Origin::kFormat4, Origin::kFormat5),
+INSTANTIATE_TEST_SUITE_P(, CommandRoundsTest, testing::Values(Origin::kFinalized, Origin::kFormat5),
                          [](const auto& one) {
-                           if (one.param == Origin::kFinalized) return "NewestFormat";
-                           return one.param == Origin::kFormat4 ? "Format4" : "Format5";
+                           return one.param == Origin::kFinalized ? "NewestFormat" : "Format5";
                          });
 
 TEST_P(CommandRoundsTest, ALoneCommandTakesFewMessages) {

@@ -185,7 +185,7 @@ TEST_P(CommutingUpdatesTest, TheBestScoreOutlastsTheSweepOfLosers) {
 
 TEST(CommutingUpdatesFormatTest, NothingNewIsStoredBeforeFormat6) {
   ClusterOptions options = RedisRegions::OptionsOf(1, 1);
-  options.origin = Origin::kFormat4;
+  options.origin = Origin::kFormat5;
   RedisRegions regions(options);
   regions.s.UpgradeAll();
   regions.s.RunFor(seconds(5));

@@ -50,14 +50,5 @@ TEST(HyperLogLogsTest, AConcurrentAddKeepsOnlyItsBlockFromADelete) {
   EXPECT_LT(std::stoi(regions.Say(1, "PFCOUNT k")), 25);
 }
 
-TEST(HyperLogLogsTest, Format3StoresNoneAndSaysWhatToDo) {
-  ClusterOptions options = RedisRegions::OptionsOf(1, 3);
-  options.origin = Origin::kFormat3;
-  RedisRegions regions(options);
-  EXPECT_THAT(regions.Say(1, "PFADD k a"), testing::HasSubstr("meridian upgrade finalize"));
-  EXPECT_EQ(regions.Say(1, "PFCOUNT k"), "0");
-  EXPECT_THAT(regions.RowsAt(RedisRegions::NodeOf(1)), testing::IsEmpty());
-}
-
 }  // namespace
 }  // namespace meridian::sim

@@ -337,7 +337,7 @@ class LoadingOfOneRegionTest : public LoadingTest {
   LoadingOfOneRegionTest() : LoadingTest({3, 1, 1, 3, 4, 1}) {}
 };
 
-TEST_F(LoadingOfOneRegionTest, ItNeedsNoGatewayAndIsReadyOnlyWithFormat3) {
+TEST_F(LoadingOfOneRegionTest, ItNeedsNoGatewayAndIsReadyOnlyWithAFormatThatRuns) {
   s_.Crash(Scenario::Gateway(1));
   Wipe(NodesOf(1));
   for (int i = 0; i < 2000 && s_.Ask(kOne, api::GetReadiness{}).status != Status::kOk; ++i) {

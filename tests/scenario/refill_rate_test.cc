@@ -71,15 +71,6 @@ TEST(RefillCostTest, OneLargeKeyFillsADistantLink) {
   ExpectBusyLinkAndEachRowOnce(store, 5'000'000);
 }
 
-TEST(RefillCostTest, SingleRequestsOfFormat4FillADistantLink) {
-  ClusterOptions options = UsedStore::OptionsOf({1, 1, 1, 1, 5, 2, 1});
-  options.origin = Origin::kFormat4;
-  UsedStore store(options, {5000, 8000});
-  store.SetLink(milliseconds(150), 5'000'000);
-  store.Wipe();
-  ExpectBusyLinkAndEachRowOnce(store, 5'000'000);
-}
-
 TEST(RefillCostTest, ABacklogComesInPagesFromAllNodesAndThroughAllGateways) {
   UsedStore store(ThreeCopiesEach(4, 2), {100, 4000});
   store.Cut();

@@ -91,11 +91,5 @@ TEST(StandbyCopyTest, ASlowLinkIsFilledAndTheLogKeepsUp) {
   EXPECT_LT(copy.longest_lag, homelog::kHeardFor);
 }
 
-TEST(StandbyCopyTest, Format4SendsOnePageAtATime) {
-  const StandbyCopy copy(Origin::kFormat4, 1000, 6000, 10);
-  EXPECT_EQ(copy.pages_sent_ahead, 0U);
-  EXPECT_GE(copy.round_trips(), 3);
-}
-
 }  // namespace
 }  // namespace meridian::sim

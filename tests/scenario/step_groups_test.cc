@@ -137,21 +137,5 @@ TEST_F(StepGroupsTest, AStuckPartitionFailsOnlyItsOwnStepsAndDelaysNoOtherConnec
   EXPECT_THAT(replies, Each("OK"));
 }
 
-TEST(StepGroupsBeforeFormat5Test, EachStepTravelsAlone) {
-  Scenario s({3, 1, 1, 3, kBitsOfGroupTests, 1, 3}, 5, Plant::kNothing, Origin::kFormat4);
-  s.UpgradeAll();
-  s.RunFor(seconds(15));
-  s.cluster().network().SetRewrite([](const Message& message) {
-    EXPECT_FALSE((ThreeReplicas::Is<local::ForwardGroup, local::ForwardedGroup>(message)));
-    const auto answer = UnpackIf<local::Forwarded>(message.body);
-    EXPECT_TRUE(!answer || answer->needs.empty()) << "Release 0.4 could not read them.";
-    return message.body;
-  });
-  RedisTalk talk(s, Scenario::Node(1, 1));
-  EXPECT_EQ(talk.Say("MERIDIAN.READS nearest"), "OK");
-  EXPECT_THAT(talk.Send(OnScatteredKeys("INCR")), Each("1"));
-  EXPECT_THAT(talk.Send(OnScatteredKeys("GET")), Each("1"));
-}
-
 }  // namespace
 }  // namespace meridian::sim

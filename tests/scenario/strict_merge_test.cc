@@ -302,7 +302,7 @@ TEST(StrictMergeTest, AllRegionsOfANewSystemKnowThatNobodyHasChosen) {
 }
 
 TEST(StrictMergeTest, AnUpgradedSystemGoesOnMergingWithItsOldFile) {
-  Scenario s({3, 1, 1, 3, 0, 2, 3}, 5, Plant::kNothing, Origin::kFormat4);
+  Scenario s({3, 1, 1, 3, 0, 2, 3}, 5, Plant::kNothing, Origin::kFormat5);
   s.UpgradeAll();
   s.RunFor(std::chrono::seconds(10));
   ASSERT_EQ(s.Ask(Scenario::Node(1, 1), api::FinalizeUpgrade{}, 12'000).status, api::Status::kOk);

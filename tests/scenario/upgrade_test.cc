@@ -1,4 +1,4 @@
-// Disks of format 2 are opened as format 3 once no region runs that format. A later one needs an
+// Disks of formats 2 to 4 are opened as format 5 once no region runs theirs. A later one needs an
 // operator, except in a new system.
 
 #include <gmock/gmock.h>
@@ -69,7 +69,17 @@ class UpgradeTest : public testing::Test {
   Scenario s_;
 };
 
-TEST_F(UpgradeTest, AStoppedSystemOpensAsFormat3AndKeepsItsEpoch) {
+class OldDisksTest : public UpgradeTest, public testing::WithParamInterface<Format> {
+ protected:
+  OldDisksTest()
+      : UpgradeTest(std::array{Origin::kFormat2, Origin::kFormat3, Origin::kFormat4}.at(
+            std::size_t{GetParam()} - kOldestFormat)) {}
+};
+
+INSTANTIATE_TEST_SUITE_P(, OldDisksTest, testing::Values(2, 3, 4),
+                         [](const auto& one) { return "Format" + std::to_string(one.param); });
+
+TEST_P(OldDisksTest, AStoppedSystemOpensAsFormat5AndKeepsItsEpoch) {
   Stop({1, 2, 3});
   Start({1, 2, 3});
   s_.RunFor(seconds(5));
@@ -81,7 +91,7 @@ TEST_F(UpgradeTest, AStoppedSystemOpensAsFormat3AndKeepsItsEpoch) {
   EXPECT_EQ(s_.Violated(), "");
 }
 
-TEST_F(UpgradeTest, AWipedRegionDoesNotEndTheChanceToRollBack) {
+TEST_P(OldDisksTest, AWipedRegionDoesNotEndTheChanceToRollBack) {
   Stop({1, 2, 3});
   for (const std::uint32_t node : {1U, 2U, 3U}) s_.LoseDisk(Scenario::Node(1, node));
   Start({1, 2, 3});
@@ -89,7 +99,7 @@ TEST_F(UpgradeTest, AWipedRegionDoesNotEndTheChanceToRollBack) {
   EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
-TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
+TEST_P(OldDisksTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
   Stop({1, 2, 3});
   // A disk that has run has a mark. Without one, its node would wait to be filled.
   for (const std::uint32_t node : {1U, 2U, 3U}) {
@@ -104,11 +114,11 @@ TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
   EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
-TEST_F(UpgradeTest, ANodeBesideFormat2WritesNothingSaysWhatToDoAndGivesUp) {
+TEST_P(OldDisksTest, ANodeBesideTheirReleaseWritesNothingSaysWhatToDoAndGivesUp) {
   Replace(kFirst);
   s_.RunFor(seconds(3));
   EXPECT_THAT(s_.Put(kFirst, "milk", "2 litres").message,
-              testing::AllOf(HasSubstr("release 0.3 first"), HasSubstr("stop all processes")));
+              testing::AllOf(HasSubstr("release 0.5 first"), HasSubstr("stop all processes")));
   EXPECT_EQ(s_.Ask(kFirst, api::AdmitClients{}).status, Status::kUnavailable);
   EXPECT_THAT(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, HasSubstr("not upgraded"));
   s_.RunFor(seconds(8));
@@ -116,21 +126,21 @@ TEST_F(UpgradeTest, ANodeBesideFormat2WritesNothingSaysWhatToDoAndGivesUp) {
   EXPECT_EQ(LastWriteOf(kFirst), BatchId{});
 }
 
-TEST_F(UpgradeTest, AnEmptyDiskBesideFormat2GivesUpToo) {
+TEST_P(OldDisksTest, AnEmptyDiskBesideTheirReleaseGivesUpToo) {
   Replace(kFirst, true);
   s_.RunFor(seconds(12));
   EXPECT_TRUE(Gossip(kFirst).HasGivenUp());
 }
 
-TEST_F(UpgradeTest, ARegionWaitsUntilTheOthersHaveStopped) {
+TEST_P(OldDisksTest, ARegionWaitsUntilTheOthersHaveStopped) {
   Stop({1});
   Start({1});
-  // The simulator's gateways of the earlier release send nothing by themselves.
+  // The simulator's old gateways send nothing by themselves. This one is an unfinalized 0.5.
   const ProcessId gateway = Scenario::Gateway(1, 1);
-  const Bytes word = Pack(local::FormatNotice{kOldestFormat, false});
+  const Bytes word = Pack(local::FormatNotice{GetParam(), false});
   for (int second = 0; second < 20; ++second) {
     s_.cluster().at(gateway).Deliver(
-        {Scenario::Gateway(2, 1), gateway, word, 1, kFormatProtocol - 1});
+        {Scenario::Gateway(2, 1), gateway, word, 1, kOldestPeerProtocol});
     s_.RunFor(seconds(1));
   }
   EXPECT_TRUE(Gossip(gateway).HasGivenUp());
@@ -142,12 +152,12 @@ TEST_F(UpgradeTest, ARegionWaitsUntilTheOthersHaveStopped) {
   EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
-TEST_F(UpgradeTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
+TEST_P(OldDisksTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
   Stop({1, 2, 3});
   Start({1, 2});
   s_.RunFor(seconds(30));
   EXPECT_THAT(s_.Ask(kFirst, api::GetReadiness{}).message, HasSubstr("not reached: r3-"));
-  EXPECT_THAT(Formats({1, 2}), Each(kOldestFormat));
+  EXPECT_THAT(Formats({1, 2}), Each(GetParam()));
   EXPECT_EQ(s_.Ask(kFirst, api::AdmitClients{}).status, Status::kOk);
   s_.RunFor(seconds(5));
   EXPECT_THAT(Formats({1, 2}), Each(kOldestRunningFormat));
@@ -172,7 +182,7 @@ TEST_F(UpgradeTest, AnOpenVoteOfASlotIsWritten) {
   EXPECT_EQ(s_.Get(Scenario::Node(3, 1), "milk").values, std::vector<Bytes>{"2 litres"});
 }
 
-TEST_F(UpgradeTest, TheFormatOutlastsAChangeOfTheTopology) {
+TEST_P(OldDisksTest, TheFormatOutlastsAChangeOfTheTopology) {
   Stop({1, 2, 3});
   Start({1, 2, 3});
   s_.RunFor(seconds(5));
@@ -232,18 +242,15 @@ TEST_F(NewSystemTest, HeldToProtocol5ItTakesFormat5) {
   EXPECT_THAT(Formats(), Each(5));
 }
 
-class UnfinalizedTest : public UpgradeTest, public testing::WithParamInterface<Format> {
+class UnfinalizedTest : public UpgradeTest {
  protected:
-  UnfinalizedTest() : UpgradeTest(GetParam() == 4 ? Origin::kFormat4 : Origin::kFormat5) {
+  UnfinalizedTest() : UpgradeTest(Origin::kFormat5) {
     s_.UpgradeAll();
     s_.RunFor(seconds(10));
   }
 };
 
-INSTANTIATE_TEST_SUITE_P(, UnfinalizedTest, testing::Values(4, 5),
-                         [](const auto& one) { return "Format" + std::to_string(one.param); });
-
-TEST_P(UnfinalizedTest, FinalizingNamesAProcessThatWentBackToItsEarlierRelease) {
+TEST_F(UnfinalizedTest, FinalizingNamesAProcessThatWentBackToItsEarlierRelease) {
   const ProcessId old = Scenario::Node(3, 2);
   s_.Crash(old);
   s_.cluster().Install(old, true);
@@ -252,15 +259,15 @@ TEST_P(UnfinalizedTest, FinalizingNamesAProcessThatWentBackToItsEarlierRelease) 
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, "not upgraded: r3-2");
   Replace(old);
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(GetParam()));
+  EXPECT_THAT(Formats(), Each(5));
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
   s_.RunFor(seconds(5));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
-TEST_P(UnfinalizedTest, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
+TEST_F(UnfinalizedTest, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
   ASSERT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
-  ASSERT_THAT(Formats({3}), Each(GetParam()));
+  ASSERT_THAT(Formats({3}), Each(5));
   Stop({3});
   s_.RunFor(seconds(30));
   Start({3});
@@ -268,7 +275,7 @@ TEST_P(UnfinalizedTest, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
   EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
-TEST_P(UnfinalizedTest, OnlyGatewaysPollForTheNextFormatAndOnlyUntilItComes) {
+TEST_F(UnfinalizedTest, OnlyGatewaysPollForTheNextFormatAndOnlyUntilItComes) {
   const auto notices_by_role = [this] {
     std::map<Role, int> notices;
     s_.cluster().network().Watch([&](const Message& message) {
@@ -292,28 +299,6 @@ TEST(LargeUnfinalizedTest, FinalizingReachesNodesThatHaveNotBeenHeardLately) {
   s.UpgradeAll();
   s.RunFor(seconds(15));
   EXPECT_EQ(s.Ask(Scenario::Node(1, 1), api::FinalizeUpgrade{}, 12'000).message, "");
-}
-
-class Format3Test : public UpgradeTest {
- protected:
-  Format3Test() : UpgradeTest(Origin::kFormat3) {}
-};
-
-TEST_F(Format3Test, FinalizingNamesAProcessOfRelease03) {
-  const ProcessId last = Scenario::Node(3, 2);
-  for (const std::uint16_t region : std::initializer_list<std::uint16_t>{1, 2, 3}) {
-    for (const ProcessId process : Processes(region)) {
-      if (process != last) Replace(process);
-    }
-  }
-  s_.RunFor(seconds(5));
-  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, "not upgraded: r3-2");
-  Replace(last);
-  s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
-  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
-  s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
 }  // namespace

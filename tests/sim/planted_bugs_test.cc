@@ -273,8 +273,6 @@ TEST(PlantedBugsTest, AnExpiredWinnerThatIsErasedBeforeItsLoserArrivesIsFound) {
 
 TEST(PlantedBugsTest, AnUpgradeThatIsFinalizedBesideThePreviousReleaseIsFound) {
   ExpectFound(Plant::kFinalizeEarly, "finalized: ");
-  ExpectFound(Plant::kFinalizeBeside03, "still runs release 0.3");
-  ExpectFound(Plant::kFinalizeBeside04, "still runs release 0.4");
   ExpectFound(Plant::kFinalizeBeside05, "still runs release 0.5");
 }
 

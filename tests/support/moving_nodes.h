@@ -82,6 +82,7 @@ struct MovingNodes {
     auto message = *UnpackRingMessage(letter.body);
     if (auto* ask = std::get_if<FillRequest>(&message)) {
       to.source.OnAsk(letter.from, *ask, !to.node.replica.log().IsIncomplete(ask->key));
+      to.source.Tick(now);
     }
     if (auto* rows = std::get_if<FillRows>(&message)) to.receiver.OnRows(now, from, *rows);
     if (auto* ask = std::get_if<RootDigestRequest>(&message))
@@ -102,6 +103,7 @@ struct MovingNodes {
     now.monotonic += time;
     for (auto& [number, member] : members) {
       if (!member->up) continue;
+      member->source.Tick(now);
       member->receiver.Tick(now);
       member->filling.Tick(now);
       member->partition_handoff.Tick(now);

@@ -61,6 +61,21 @@ class FixtureTest(unittest.TestCase):
     def start_all(self, without=()):
         self.system.start(self.binaries, self.system.processes.keys() - set(without))
 
+    def start_without(self, silent):
+        """Disks of a retired format wait for the silent processes until they are told not to."""
+        names = sorted(self.system.processes.keys() - set(silent))
+        for name in names:
+            self.system.launch(self.binaries, name)
+        if self.release.format < OLDEST_RUN_FORMAT:
+            node = next(self.system.processes[name] for name in names if "-gw-" not in name)
+            wait_until(lambda: "not reached" in self.system.status(node.name)["why_loading"],
+                       "the silent processes to be named")
+            self.assertEqual(self.system.status(node.name)["format"]["known"], self.release.format)
+            self.system.try_meridian(self.binaries, "region", "undrain", "--force", node.region)
+        for name in names:
+            wait_until(lambda: self.system.status(name)["format"]["known"] == OLDEST_RUN_FORMAT,
+                       f"{name} to run")
+
     def assert_results(self, results):
         for client in (self.east, self.west):
             self.assertEqual(fixture.mismatches(client, results), [])
@@ -121,13 +136,8 @@ class OldDisks:
         return sum(self.system.status(name)["hints"][field] for name in SURVIVORS)
 
     def start_survivors_and_find_hints(self):
-        for name in SURVIVORS:
-            self.system.launch(self.binaries, name)
-        self.open_disks()
+        self.start_without(self.system.processes.keys() - set(SURVIVORS))
         wait_until(lambda: self.hints("rows") == self.expected["hints"], "the old hints to load")
-
-    def open_disks(self):
-        """Disks of format 3 and later open at once."""
 
     def await_hints_and_votes(self):
         """Reads in eu-west cannot repair us-east, so the nodes there finish the votes unasked."""
@@ -147,8 +157,8 @@ class OldDisks:
         self.check_contexts(stage)
         self.check_cursors(stage)
         self.check_restore_of_a_key()
-        opened = max(self.release.format, OLDEST_RUN_FORMAT)
-        self.assertEqual(self.formats(), {opened if stage == "upgraded" else NEWEST_FORMAT})
+        self.assertEqual(self.formats(),
+                         {OLDEST_RUN_FORMAT if stage == "upgraded" else NEWEST_FORMAT})
 
     def check_topology(self):
         for process in PROCESSES:
@@ -218,18 +228,10 @@ class OldDisks:
 class DisksOf02(OldDisks, FixtureTest):
     release = RELEASES["0.2"]
 
-    def open_disks(self):
-        """The other processes are silent, so the survivors wait until they are told not to."""
-        wait_until(lambda: "not reached" in self.system.status(SURVIVORS[0])["why_loading"],
-                   "the silent processes to be named")
-        self.assertEqual(self.system.status(SURVIVORS[0])["format"]["known"], 2)
-        forced = self.system.try_meridian(self.binaries, "region", "undrain", "--force", "us-east")
-        self.assertIn("us-east-3", forced.stdout + forced.stderr)
-
     def test_a_stopped_system_opens_in_one_step(self):
         self.unpack(PROCESSES)
         self.start_all()
-        wait_until(lambda: self.formats() == {3}, "every process to take format 3")
+        wait_until(lambda: self.formats() == {OLDEST_RUN_FORMAT}, "every process to take a format")
         self.assertEqual(self.east.redis("INCR opened"), 1)
         self.assert_results(self.expected["results"])
         self.system.stop(*self.system.processes)
@@ -401,13 +403,13 @@ class HomesOf04(FixtureTest):
     def test_every_copy_holds_before_and_after_finalizing_and_after_a_restart(self):
         # Of these two only us-east can be elected, so it commits what it never answered, and the
         # popped element can come back only from its receipt.
-        self.start_all(without=names_in("ap-south"))
+        self.start_without(names_in("ap-south"))
         self.results["queues"]["GET unanswered"] = "<unanswered>"
         self.assert_home("queues")
         self.system.start(self.binaries, names_in("ap-south"))
         self.assert_every_copy()
         self.assert_discarded_write()
-        self.assertEqual(self.formats(), {self.release.format})
+        self.assertEqual(self.formats(), {OLDEST_RUN_FORMAT})
         self.await_state("ready")
         self.meridian(*FINALIZE)
         self.assert_every_copy()
@@ -420,7 +422,7 @@ class HomesOf04(FixtureTest):
         self.system.stop(*self.system.processes)
 
     def test_the_standbys_take_over_and_the_old_home_undoes_what_they_lack(self):
-        self.start_all(without=names_in("us-east"))
+        self.start_without(names_in("us-east"))
         wait_until(lambda: homes.status(self.system, self.binaries, "queues")["serves"],
                    "the standbys to elect a home")
         self.results["queues"]["GET unanswered"] = None

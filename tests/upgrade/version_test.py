@@ -36,7 +36,7 @@ class VersionTest(unittest.TestCase):
         return Path(self.enterContext(tempfile.TemporaryDirectory(prefix="meridian-")))
 
     def test_every_program_tells_it_whatever_the_environment_holds(self) -> None:
-        wrong = environment() | {"MERIDIAN_PROTOCOL": "wrong", "MERIDIAN_MEMORY": "wrong"}
+        wrong = environment() | {"MERIDIAN_TOPOLOGY": "wrong", "MERIDIAN_MEMORY": "wrong"}
         for program in PROGRAMS:
             with self.subTest(program):
                 self.assertEqual(subprocess.check_output([self.binaries / program, "--version"],
@@ -69,8 +69,7 @@ class VersionTest(unittest.TestCase):
         folder = self.new_folder()
         shutil.copy(self.binaries / "../install/meridian-config-version.cmake", folder)
         (folder / "meridian-config.cmake").touch()
-        for wanted, is_found in (("0.1", True), ("0.3", True), ("0.5", True),
-                                 (f"{VERSION} EXACT", True), ("99", False)):
+        for wanted, is_found in (("0.5", True), (f"{VERSION} EXACT", True), ("99", False)):
             (folder / "CMakeLists.txt").write_text(
                 "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\n"
                 f"find_package(Meridian {wanted} REQUIRED PATHS {folder} NO_DEFAULT_PATH)\n")

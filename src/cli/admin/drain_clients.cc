@@ -62,11 +62,6 @@ class ClientWatch {
  private:
   void Take(const std::string& node, const Result<io::HttpReply>& reply) {
     shut_.erase(node);
-    if (reply && reply->status == 404) {
-      if (!too_old_.insert(node).second) return;
-      return Complain("warning: " + node +
-                      " runs an earlier release, which can neither name nor disconnect clients");
-    }
     nlohmann::json page = nlohmann::json::parse(reply ? reply->body : "", nullptr, false);
     if (!page.is_object()) page = nlohmann::json::object();
     if (!reply || reply->status != 200) {
@@ -104,7 +99,6 @@ class ClientWatch {
   const topology::Region& region_;
   const bool disconnects_;
   std::map<std::string, Instant> named_at_;
-  std::set<std::string> too_old_;
   std::set<std::string> shut_;
   std::vector<std::string> failures_;  // These are of the last look.
   bool is_news_on_its_way_ = false;

@@ -177,7 +177,6 @@ HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
     }
   }
   if (!survey.Serves()) return survey;
-  // Release 0.4 sends only the report.
   const std::vector<Bytes>& values = answers.at(survey.Where()).values;
   if (values.size() < 4) return survey;
   survey.hindrance = values[1];

@@ -50,8 +50,7 @@ bool RegionLook::IsReceiving() const {
 
 std::string RegionLook::ReceivedCell() const {
   if (!IsReceiving()) return "-";
-  return FormatBytes(Number(told_.contains("bytes") ? "bytes" : "bytes_stored")) + ", " +
-         FormatBytes(Number("bytes_per_second")) + "/s";
+  return FormatBytes(Number("bytes")) + ", " + FormatBytes(Number("bytes_per_second")) + "/s";
 }
 
 std::string RegionLook::LeftCell() const {
@@ -138,11 +137,8 @@ json StateByGateways(std::span<const Answer> gateways) {
       continue;
     }
     if (!state.value("isolated", false)) told.erase("isolated");
-    const auto add = [&](const char* sum) {
-      told[sum] = told.value(sum, std::uint64_t{0}) + state.value(sum, std::uint64_t{0});
-    };
-    add("bytes_stored");
-    if (!told.contains("bytes") && !state.contains("bytes")) add("bytes_per_second");
+    told["bytes_stored"] = told.value("bytes_stored", std::uint64_t{0}) +
+                           state.value("bytes_stored", std::uint64_t{0});
   }
   if (told.is_null() && !refusal.empty()) return {{"state", "refused"}, {"why_not", refusal}};
   return told;

@@ -2,8 +2,7 @@
 //
 //     sa-east   joining   200,114   48,220   75 %   31 MB, 2.6 MB/s   10 MB, 4 s   -
 //
-// A gateway counts mutations and `bytes` for the whole region, so one speaks for all. Gateways of
-// release 0.4 tell only the bytes that each of them has stored, so those are added up.
+// A gateway counts mutations and `bytes` for the whole region, so one speaks for all.
 
 #pragma once
 

@@ -162,13 +162,8 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   if (const auto refused = RefusalFor(RisksOf(*told, plan, next), options.yes)) return *refused;
   ChangeOptions order = options;
   if (!has_epoch) order.version = next.epoch.value;
-  // A node of release 0.2 takes a file literally, so it is sent one that leaves nothing
-  // out. Either node refuses the version if another change has come between.
-  const bool is_literal =
-      !Supports(told->format, Capability::kChosenIds) && !told->topology.UsesFormat3();
-  const int ordered =
-      GiveOrder(*told->everybody.DecidingRegion(),
-                ApplyCall(order.version, is_literal ? topology::CompleteText(next, *text) : *text));
+  // The node refuses the version if another change has come between.
+  const int ordered = GiveOrder(*told->everybody.DecidingRegion(), ApplyCall(order.version, *text));
   if (ordered != kExitOk || !options.watch) return ordered;
   return Watch(next, order);
 }

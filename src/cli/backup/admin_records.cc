@@ -50,9 +50,7 @@ Result<RevocationSurvey> SurveyRevocations(const topology::Region& region) {
   const std::vector<Endpoint> nodes = NodeEndpointsOf(region);
   const std::vector<EndpointReply> replies = FetchFromAll(nodes, {.path = kRevocationsPath});
   RevocationSurvey survey;
-  bool has_earlier_release = false;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    has_earlier_release |= replies[i].status == 400 || replies[i].status == 404;
     const auto body = nlohmann::json::parse(replies[i].body, nullptr, false);
     if (replies[i].status != 200 || !body.contains("revoked")) continue;
     survey.listing.push_back(nodes[i]);
@@ -60,7 +58,7 @@ Result<RevocationSurvey> SurveyRevocations(const topology::Region& region) {
       if (id.is_string()) survey.ids.insert(id.get<std::string>());
     }
   }
-  if (!survey.listing.empty() || has_earlier_release) return survey;
+  if (!survey.listing.empty()) return survey;
   return Fail(ErrorCode::kIo,
               "no node of " + region.name + " lists revoked tokens: " + replies.front().Problem());
 }
@@ -71,20 +69,20 @@ bool UsesCredentials(const topology::Region& region) {
   return UrlOf(region.nodes.front().http).starts_with("https:");
 }
 
-Result<std::optional<TokenIds>> RevocationsIn(const topology::Region& region) {
+Result<TokenIds> RevocationsIn(const topology::Region& region) {
   Result<RevocationSurvey> survey = Patiently([&] { return SurveyRevocations(region); });
   if (!survey) return survey.failure();
-  return survey->listing.empty() ? std::nullopt : std::optional(std::move(survey->ids));
+  return std::move(survey->ids);
 }
 
 Result<std::size_t> RestoreRevocations(const topology::Region& region, const TokenIds& saved) {
   if (saved.empty()) return std::size_t{0};
-  const Result<std::optional<TokenIds>> known = RevocationsIn(region);
+  const Result<TokenIds> known = RevocationsIn(region);
   if (!known) return known.failure();
   std::vector<Endpoint> nodes = NodeEndpointsOf(region);
   std::size_t count = 0;
   for (const std::string& id : saved) {
-    if (!api::IsTokenId(id) || (*known && (*known)->contains(id))) continue;
+    if (!api::IsTokenId(id) || known->contains(id)) continue;
     const Result<Done> stored = Patiently([&] {
       return SendToAnyNode(nodes, {"PUT", kRevocationsPath + id});
     });

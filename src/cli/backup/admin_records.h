@@ -12,9 +12,8 @@ namespace meridian::cli {
 // Tells whether this process shows a token to the region's nodes.
 bool UsesCredentials(const topology::Region& region);
 
-// Returns the tokens that any node of the region knows as revoked. Returns nothing if those that
-// answer are of a release that cannot list them. It tries for half a minute.
-Result<std::optional<TokenIds>> RevocationsIn(const topology::Region& region);
+// Returns the tokens that any node of the region knows as revoked. It tries for half a minute.
+Result<TokenIds> RevocationsIn(const topology::Region& region);
 
 // Has a node of the region store those that it lacks, from where they spread. Returns how many
 // these were.

@@ -155,10 +155,9 @@ Result<Done> DescribeBackup(Manifest& manifest, const topology::Topology& began_
   if (!Supports(told->format, Capability::kClosingLostHomes)) manifest.description->progress = {};
   manifest.description->topology = now;
   if (!UsesCredentials(region)) return Done{};
-  Result<std::optional<TokenIds>> revoked = RevocationsIn(region);
+  Result<TokenIds> revoked = RevocationsIn(region);
   if (!revoked) return revoked.failure();
   manifest.revoked = std::move(*revoked);
-  if (!manifest.revoked) Complain("nodes of an earlier release cannot add revocations to a backup");
   return Done{};
 }
 

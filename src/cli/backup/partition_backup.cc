@@ -45,8 +45,8 @@ class PartitionBackup::Attempt {
       root_ += rooted->root_share;
       after = page.to;
     } while (!after.empty());
-    if (source_.tells_roots() && sum_ != root_) return Mismatch();
-    result_.saved.root = source_.tells_roots() ? std::optional(root_) : std::nullopt;
+    if (sum_ != root_) return Mismatch();
+    result_.saved.root = root_;
     if (const auto finished = Local(Finish(least)); !finished) return finished.failure();
     result_.seen = std::move(least);
     return result_;

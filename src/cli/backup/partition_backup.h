@@ -28,7 +28,6 @@ class PartitionBackup {
   struct Source {
     std::string name;
     FetchPage fetch;
-    std::function<bool()> tells_roots;  // This is asked after the last page.
   };
 
   // `folder` outlives this.

@@ -34,22 +34,10 @@ Result<Bytes> RegionCopies::Ask(Peer& peer, const api::AdminCommand& command) {
               peer.name + " answers: " + EndpointReply{reply->status, reply->body}.Problem());
 }
 
-Result<api::BackupPage> RegionCopies::PageOf(Peer& peer, const api::ReadBackup& read) {
-  const Result<Bytes> answer = Ask(peer, read);
-  if (!answer) return answer.failure();
-  return Decode<api::BackupPage>(*answer);
-}
-
 Result<api::RootedPage> RegionCopies::RootedPageOf(Peer& peer, const api::ReadBackup& read) {
-  if (peer.tells_roots) {
-    const Result<Bytes> answer = Ask(peer, api::ReadRootedBackup{read});
-    if (answer) return Decode<api::RootedPage>(*answer);
-    if (answer.error().code != ErrorCode::kInvalidArgument) return answer.failure();
-    peer.tells_roots = false;
-  }
-  Result<api::BackupPage> page = PageOf(peer, read);
-  if (!page) return page.failure();
-  return api::RootedPage{std::move(*page), 0};
+  const Result<Bytes> answer = Ask(peer, api::ReadRootedBackup{read});
+  if (!answer) return answer.failure();
+  return Decode<api::RootedPage>(*answer);
 }
 
 Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey partition) {
@@ -85,8 +73,7 @@ Result<BackedUp> RegionCopies::BackUp(crdt::PartitionKey partition, PartitionBac
       const auto fetch = [&](const Bytes& after, const crdt::SeenVector& known) {
         return RootedPageOf(peer, {partition, true, after, known});
       };
-      Result<BackedUp> done =
-          backup.From({peer.name, fetch, [&] { return peer.tells_roots; }}, *least);
+      Result<BackedUp> done = backup.From({peer.name, fetch}, *least);
       if (done || tries == count || backup.has_failed_locally()) return done;
     }
   };

@@ -49,7 +49,6 @@ class RegionCopies {
     io::HttpClient client;
     io::RateCap* cap = nullptr;
     bool was_silent = false;  // it is asked again only when the others are too few
-    bool tells_roots = true;  // Release 0.2 does not.
   };
   struct Primaries {
     std::vector<Peer*> peers;
@@ -57,7 +56,6 @@ class RegionCopies {
   };
 
   static Result<Bytes> Ask(Peer& peer, const api::AdminCommand& command);
-  static Result<api::BackupPage> PageOf(Peer& peer, const api::ReadBackup& read);
   static Result<api::RootedPage> RootedPageOf(Peer& peer, const api::ReadBackup& read);
   // Returns the answer to the last piece.
   template <class Piece>

@@ -9,13 +9,6 @@
 namespace meridian::io {
 namespace {
 
-// Release 0.2 reads only frames whose header gives the size of the content. That size is not
-// known until the end, so room is left for it, and the header is rewritten (RFC 8878, 3.1.1.1).
-constexpr std::size_t kHeaderBytes = 6;  // These are the magic number and two descriptors.
-constexpr std::size_t kFrameDescriptorAt = 4;
-constexpr char kHasEightByteSize = '\xc0';
-constexpr std::size_t kSizeBytes = 8;
-
 constexpr int kFileWindowLog = 18;  // A reader holds a window for each file that it has open.
 constexpr std::size_t kFilePieceBytes = 64 << 10;
 
@@ -24,16 +17,14 @@ constexpr std::size_t kFilePieceBytes = 64 << 10;
 struct ZstdFileWriter::State {
   SharedFile file;
   std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context{ZSTD_createCCtx(), ZSTD_freeCCtx};
-  Bytes header = {};
   Bytes piece = Bytes(kFilePieceBytes, '\0');
   std::uint64_t content_bytes = 0;
-  std::uint64_t file_bytes = kHeaderBytes + kSizeBytes;
+  std::uint64_t file_bytes = 0;
 };
 
 ZstdFileWriter::ZstdFileWriter(SharedFile file)
     : state_(std::make_unique<State>(State{std::move(file)})) {
   MERIDIAN_CHECK(state_->context != nullptr);
-  ZSTD_CCtx_setParameter(state_->context.get(), ZSTD_c_contentSizeFlag, 0);
   ZSTD_CCtx_setParameter(state_->context.get(), ZSTD_c_windowLog, kFileWindowLog);
 }
 
@@ -49,11 +40,8 @@ Result<Done> ZstdFileWriter::Compress(ByteView content, bool is_last) {
     MERIDIAN_CHECK(ZSTD_isError(left) == 0);
     is_done = is_last ? left == 0 : input.pos == input.size;
     const ByteView made(state.piece.data(), output.pos);
-    const ByteView of_header = made.substr(0, kHeaderBytes - state.header.size());
-    state.header += of_header;
-    const ByteView rest = made.substr(of_header.size());
-    if (auto written = state.file->WriteAt(state.file_bytes, rest); !written) return written;
-    state.file_bytes += rest.size();
+    if (auto written = state.file->WriteAt(state.file_bytes, made); !written) return written;
+    state.file_bytes += made.size();
   }
   return Done{};
 }
@@ -68,14 +56,7 @@ std::uint64_t ZstdFileWriter::content_bytes() const {
 }
 
 Result<Done> ZstdFileWriter::Finish() {
-  if (const auto ended = Compress({}, true); !ended) return ended.failure();
-  Bytes header = state_->header;
-  MERIDIAN_CHECK(header.size() == kHeaderBytes && header[kFrameDescriptorAt] == 0);
-  header[kFrameDescriptorAt] = kHasEightByteSize;
-  for (std::size_t i = 0; i < kSizeBytes; ++i) {
-    header += static_cast<char>(state_->content_bytes >> (8 * i));
-  }
-  return state_->file->WriteAt(0, header);
+  return Compress({}, true);
 }
 
 struct ZstdFileReader::State {

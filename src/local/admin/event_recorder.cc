@@ -102,6 +102,7 @@ void EventRecorder::Note(Moment now, const api::AdminAction& action) {
 }
 
 void EventRecorder::End(const Answer& answer) {
+  MERIDIAN_CHECK(Awaits(answer.tag));
   Running& running = answered_.emplace_back(std::move(running_.extract(answer.tag).mapped()));
   running.after = answer.after;
   api::AdminEvent& event = running.event;

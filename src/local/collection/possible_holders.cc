@@ -5,8 +5,8 @@
 namespace meridian::local {
 
 bool PossibleHolders::AreBounded() const {
-  return ring_.Supports(Capability::kShortFallbackLists) &&
-         ring_.stage() == topology::Stage::kStable && ring_.HasShortLists();
+  return ring_.HasRunningFormat() && ring_.stage() == topology::Stage::kStable &&
+         ring_.HasShortLists();
 }
 
 bool PossibleHolders::IsCleared(NodeId node) const {

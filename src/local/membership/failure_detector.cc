@@ -57,10 +57,7 @@ void FailureDetector::Leave(Moment) {
     turn_.Send(ring_.Process(node), Pack(LiveGossip{false, {own_}}));
 }
 
-// Peers of an earlier release could neither read it nor choose their sequencers by it.
 void FailureDetector::SetHealth(Health health) {
-  if (!ring_.Supports(Capability::kHealthNotices))
-    health = {health.room, health.is_starved && ring_.Supports(Capability::kStarvationNotices)};
   if (std::exchange(own_.health, health) == health) return;
   liveness_.SetHealth({ring_.self().number}, health);
   if (!HasStarted() || own_.state == PeerState::kLeft) return;

@@ -38,24 +38,9 @@ std::string Lines(const std::vector<std::string>& lines) {
   return text;
 }
 
-// Release 0.3 decodes a placement without replicas, but could not read it in the topology's text.
-bool NeedsFormat4(const topology::Topology& topology) {
-  const auto is_vacant = [](const topology::Placement& one) { return one.replicas.empty(); };
-  return topology.UsesFormat4() || std::ranges::any_of(topology.placements, is_vacant);
-}
-
 // Returns null if the format allows the change. A new system may have begun with later fields.
 const char* UnmetFormatNeed(Format format, const topology::Topology& present,
                             const topology::Topology& wanted) {
-  if (!Supports(format, Capability::kHomes) && NeedsFormat4(wanted) && !NeedsFormat4(present))
-    return "homes, global Pub/Sub and placements without replicas need format 4";
-  if (!Supports(format, Capability::kLinkSettings) && wanted.UsesFormat5() &&
-      !present.UsesFormat5())
-    return "`evict_above`, `read_level`, `links`, `filled_from`, `sentinel` and `sharded` need "
-           "format 5";
-  if (!Supports(format, Capability::kLargeCommands) && HasLargeSizes(wanted.limits) &&
-      !HasLargeSizes(present.limits))
-    return "keys over 1,024 bytes and values over 4 MiB need format 5";
   if (!Supports(format, Capability::kMergeChoice) && wanted.HasMerging() && !present.HasMerging())
     return "`merge` needs format 6";
   return nullptr;
@@ -528,9 +513,6 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
                   "the file is epoch " + std::to_string(file.topology.epoch.value) + ", not " +
                       std::to_string(command.epoch));
   }
-  if (const auto region = UndrainedByOldOrder(view_.layout.topology, command.file)) {
-    file.with_state.insert(*region);
-  }
   const topology::Layout present = PresentLayout(view_);
   const auto [wanted, plan] = PlanFile(present, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
@@ -577,8 +559,7 @@ void ViewChange::ProposeFormat(Moment now, Format format, bool is_new_system) {
 }
 
 bool ViewChange::ProposeLeftOut(Moment now, NodeId node, bool is_left_out) {
-  if (!Supports(view_.format, Capability::kLeftOutNodes) || view_.stage != Stage::kStable)
-    return false;
+  if (view_.format < kOldestRunningFormat || view_.stage != Stage::kStable) return false;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return false;
   if (!is_left_out && !notices_.contains(ring_.Process(node))) return false;
   paxos_.Propose(now, Encode(ViewWithLeftOut(view_, node, is_left_out)));

@@ -43,18 +43,17 @@ struct FormatCall {
   static constexpr std::uint8_t kNumber = 117;
   static constexpr Needs kNeeds{};
 
-  // This stands for `known` if the process has a disk of format 2, but does not run that format.
+  // This stands for `known` if the process has a disk of a retired format, but does not run that.
   static constexpr Format kHasOldDisk = 1;
 
   std::uint64_t round = 0;  // A node never uses a number twice.
   ProcessId from;
   ProcessId to;
   bool is_answer = false;
-  // The remaining fields describe `from`. Release 0.3 leaves them out of its questions, and is
-  // answered as if format 3 were the newest.
+  // The remaining fields describe `from`.
   Format newest = kNoFormat;
   std::uint32_t revision = 0;
-  Format known = kNoFormat;  // It is 2 if the process runs that format, or meets a peer that does.
+  Format known = kNoFormat;  // It is retired if the process runs that, or meets a peer that does.
   Epoch epoch;
 
   template <class Archive>

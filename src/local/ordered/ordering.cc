@@ -80,8 +80,8 @@ void Ordering::Advance(Moment now) {
   std::erase_if(active_, [](const auto& active) { return active.second->IsIdle(); });
 }
 
-void Ordering::OnCall(Moment now, ProcessId from, const OrderCall& call) {
-  if (call.kind == OrderCallKind::kVotes) return learner_.OnVotes(now, {from.number}, call);
+void Ordering::OnCall(Moment, ProcessId from, const OrderCall& call) {
+  if (call.kind == OrderCallKind::kVotes) return learner_.OnVotes({from.number}, call);
   if (call.kind == OrderCallKind::kTellVotes) {
     turn_.Send(from, Pack(slot_voter_.PageFrom(call)), turn_.Barrier());
   }
@@ -202,9 +202,8 @@ void Ordering::Tick(Moment now) {
   }
 }
 
-// Under a view of format 2, a node of release 0.3 may still propose by slot.
 bool Ordering::HasVotesToWatch() const {
-  return ring_.Supports(Capability::kSequencers) && !voter_.empty();
+  return !voter_.empty();
 }
 
 // A vote whose rows do not arrive has lost its sequencer, and may be decided.

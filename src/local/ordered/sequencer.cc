@@ -87,7 +87,7 @@ const Sequencer::Quorums& Sequencer::FollowRing() {
   if (quorums_.view == ring.view()) return quorums_;
   quorums_ = {ring.view(), Majorities::OfVoters(ring, partition_),
               Majorities::OfWriters(ring, partition_)};
-  if (ring.Supports(Capability::kOneRoundWrites) && ring.stage() == topology::Stage::kStable) {
+  if (ring.stage() == topology::Stage::kStable) {
     quorums_.is_alone = quorums_.writers.WaitsOnlyFor(self());
     quorums_.is_of_three = quorums_.writers.waiting().size() == 3;
   }

@@ -2,7 +2,7 @@
 //
 //     take over   compare seen vectors -> collect promises -> vote and write the highest vote again
 //     each batch  barrier -> run -> vote -> write -> answer
-//     in format 4, with three replicas:  barrier or reports -> run -> vote -> answer
+//     with three replicas:  barrier or reports -> run -> vote -> answer
 //                                        or run -> a vote that carries the barrier -> answer
 //                  with one replica:     run -> write -> answer
 //
@@ -144,7 +144,7 @@ class Sequencer {
     std::optional<std::uint64_t> view{};
     Majorities voters{};
     Majorities writers{};
-    // These two hold only in format 4, and while no partition moves.
+    // These two hold only while no partition moves.
     bool is_alone = false;
     bool is_of_three = false;
   };

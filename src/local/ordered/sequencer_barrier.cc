@@ -70,7 +70,7 @@ std::vector<std::uint16_t> Sequencer::SlotsOfBatch() const {
 // The first barrier of a ballot is about all slots, because it brings the earlier ballots' rows.
 std::vector<std::uint16_t> Sequencer::SlotsOfBarrier() const {
   std::vector<std::uint16_t> slots;
-  if (!has_caught_up_ || !context_.ring.Supports(Capability::kSlotBarriers)) return slots;
+  if (!has_caught_up_) return slots;
   if (phase_ == Phase::kReconfirming) return {0};  // Its dots are not looked at.
   if (phase_ == Phase::kValidating) return SlotsOfBatch();
   for (const std::uint64_t id : waiting_) {

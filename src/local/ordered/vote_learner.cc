@@ -54,7 +54,7 @@ void VoteLearner::Tick(Moment now) {
   }
 }
 
-void VoteLearner::OnVotes(Moment now, NodeId from, const OrderCall& call) {
+void VoteLearner::OnVotes(NodeId from, const OrderCall& call) {
   if (call.ballot != OrderBallot{questions_, replica_.actor()}) return;
   const crdt::PartitionKey partition = voter_.PartitionOf(call.slot);
   const auto at = targets_.find(partition);
@@ -69,8 +69,6 @@ void VoteLearner::OnVotes(Moment now, NodeId from, const OrderCall& call) {
   const bool is_last =
       after >= OrderSlot::kCount ||
       voter_.PartitionOf({partition.placement, static_cast<std::uint16_t>(after)}) != partition;
-  // No vote for a partition is cast under a view of format 2, and release 0.3 then tells none.
-  if (is_last && !ring_.Supports(Capability::kSequencers)) return OnAllTold(now, partition, from);
   next->second = is_last ? OrderSlot::kCount : static_cast<std::uint16_t>(after);
   Ask(partition, target, from);
 }

@@ -41,7 +41,7 @@ class VoteLearner final : public Part {
   void FollowView(Moment now) override {
     if (replica_.minter().HasBegun()) Follow(now);
   }
-  void OnVotes(Moment now, NodeId from, const OrderCall& call);
+  void OnVotes(NodeId from, const OrderCall& call);
   void OnTold(Moment now, NodeId from, VoteCall call);
   void Tick(Moment now) override;
   Instant NextDeadline() const override { return targets_.empty() ? kNever : next_; }

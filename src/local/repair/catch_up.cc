@@ -146,7 +146,7 @@ void CatchUp::OnAsk(Moment now, NodeId from, const AbridgedCatchUpRequest& ask) 
 }
 
 void CatchUp::OnAsk(Moment now, NodeId from, const CatchUpRequest& ask) {
-  const bool has_pages = refill_ != nullptr && ring_.Supports(Capability::kPageStreams);
+  const bool has_pages = refill_ != nullptr;
   PageChoice pages(replica_, page_bytes_);
   PartitionLog::Slice slice;
   for (const crdt::PartitionSeen& theirs : ask.partitions) {

@@ -78,11 +78,10 @@ void DiskCheck::AskSilent() {
   }
 }
 
-// Nobody answers a node outside the ring. Release 0.3 may not answer one that is leaving it either.
+// Nobody answers a node outside the ring.
 bool DiskCheck::Awaits(NodeId peer) const {
   const auto found = peers_.find(peer);
   if (found == peers_.end() || found->second.answered) return false;
-  if (!ring_.Supports(Capability::kLeavingDiskChecks)) return ring_.HasSelf();
   return std::ranges::binary_search(ring_.Nodes(), NodeId{ring_.self().number});
 }
 

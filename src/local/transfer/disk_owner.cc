@@ -86,6 +86,7 @@ Format ClaimDisk(Turn& turn, const DiskOwner& self) {
 }
 
 void SetDiskFormat(Turn& turn, const DiskOwner& self, Format format) {
+  MERIDIAN_CHECK(format > FormatOfDisk(turn));
   turn.Erase(Column::kMeta, Bytes(kNoFormatKey));
   if (format == kOldestFormat) return;
   turn.Put(Column::kMeta, Bytes(kOwnerKey),

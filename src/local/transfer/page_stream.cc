@@ -29,7 +29,6 @@ PageStream::PageStream(Replica& replica, crdt::PartitionKey key, std::uint64_t& 
     : replica_(replica),
       key_(key),
       last_id_(last_id),
-      is_streamed_(replica.ring().Supports(Capability::kPageStreams)),
       copy_(copy),
       pass_(key, copy == Copy::kComplete ? FillPass::Until::kFirstPageIsCovered
                                          : FillPass::Until::kNothingLacks) {
@@ -50,7 +49,6 @@ bool PageStream::WantsCredit(std::size_t usual_pages) const {
 FillRequest PageStream::Open(Instant now) {
   last_request_at_ = now;
   FillRequest request = pass_.Request(next_id_, replica_.log());
-  if (!is_streamed_) return request;
   number_ = ++last_id_;
   request.stream = {number_, next_id_, true};
   if (copy_ == Copy::kComplete) request.stream.leaves = pass_.LeavesToSkip(replica_);
@@ -92,7 +90,7 @@ bool PageStream::Receive(FillRows& answer) {
 
 std::optional<std::size_t> PageStream::TakeNext(Instant now, FillWindow& window) {
   FillRows& answer = arrived_.at(next_id_);
-  if (is_streamed_ && answer.streamed.after != pass_.after()) {
+  if (answer.streamed.after != pass_.after()) {
     Close();
     return 0;
   }

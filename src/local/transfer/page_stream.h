@@ -4,7 +4,6 @@
 //
 // The source's cursor may be lost, and so may any message. The stream is then opened again behind
 // the last page that was taken. That request keeps its id, so that a slow answer still counts.
-// Before format 5 each request stands alone, and only one is out at a time.
 
 #pragma once
 
@@ -79,7 +78,6 @@ class PageStream {
   Replica& replica_;
   crdt::PartitionKey key_;
   std::uint64_t& last_id_;
-  bool is_streamed_;
   Copy copy_;
   FillPass pass_;
   ReadGate gate_;

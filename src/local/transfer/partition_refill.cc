@@ -10,7 +10,7 @@ namespace {
 // waits while those before it have this many intervals.
 constexpr std::size_t kRefillIntervalsMax = 65'536;
 constexpr int kRepeatsOfRequest = 9;
-// After so many a source takes up no window. From format 5 on, another one may then take its place.
+// After so many a source takes up no window, and another one may take its place.
 constexpr int kRepeatsOfSilentSource = 2;
 constexpr int kRepeatsOfLostSource = 5;
 constexpr Duration kRefillIsStuckAfter = std::chrono::seconds(30);
@@ -68,13 +68,12 @@ std::size_t PartitionRefill::CountRepeating(ProcessId source, int repeats) const
       jobs_, [&](const Job& job) { return job.repeats >= repeats && job.source == source; }));
 }
 
-// Before format 5, offers come every few seconds from any source, even if the link is only slow.
 bool PartitionRefill::GivesWay(crdt::PartitionKey key, ProcessId present, ProcessId offered) const {
   const auto job = std::ranges::find(jobs_, key, &Job::key);
   if (present == offered) return job == jobs_.end();
-  const int repeats = HasStreams() ? kRepeatsOfSilentSource : kRepeatsOfLostSource;
-  if (job != jobs_.end() && job->stream.under_way() != 0) return job->repeats >= repeats;
-  return CountRepeating(present, repeats) != 0 ||
+  if (job != jobs_.end() && job->stream.under_way() != 0)
+    return job->repeats >= kRepeatsOfSilentSource;
+  return CountRepeating(present, kRepeatsOfSilentSource) != 0 ||
          (job == jobs_.end() && (!IsPeer(present) || IsPeer(offered)));
 }
 
@@ -126,7 +125,7 @@ void PartitionRefill::Finish(Moment now, const Job& job) {
   ++refilled_;
   const FillPass& pass = job.stream.pass();
   ended_.insert_or_assign(job.key, std::pair(now.monotonic + kRepairsWaitAfterRefill, pass));
-  if (HasStreams() && !IsPeer(job.source) && !pass.brought().empty()) {
+  if (!IsPeer(job.source) && !pass.brought().empty()) {
     const topology::Ring& ring = replica_.ring();
     const Bytes offer = Pack(Trimmed{0, {{job.key, pass.brought()}}, ring.self()});
     for (const NodeId node : ring.Nodes()) {
@@ -251,13 +250,11 @@ Instant PartitionRefill::NextDeadline() const {
 }
 
 bool PartitionRefill::IsMoving(Moment now, ProcessId source) const {
-  return HasStreams() && now.monotonic - moved_at_ < kRefillIsStuckAfter &&
-         replica_.TakesCopies() &&
+  return now.monotonic - moved_at_ < kRefillIsStuckAfter && replica_.TakesCopies() &&
          CountRepeating(source, IsPeer(source) ? 1 : kRepeatsOfLostSource) == 0;
 }
 
 RefillReport PartitionRefill::Report(Moment now) const {
-  if (!HasStreams()) return {};
   std::map<ProcessId, std::vector<crdt::PartitionKey>> by_source;
   for (const auto& [key, source] : sources_) by_source[source].push_back(key);
   RefillReport report{{}, remote_bytes_};

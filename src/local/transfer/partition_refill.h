@@ -78,7 +78,6 @@ class PartitionRefill final : public Part, public PagesUnderWay {
 
   bool IsWhole(crdt::PartitionKey key) const;
   bool IsPeer(ProcessId source) const { return source.region == replica_.ring().self().region; }
-  bool HasStreams() const { return replica_.ring().Supports(Capability::kPageStreams); }
   // Counts the source's passes whose request has been repeated at least so often.
   std::size_t CountRepeating(ProcessId source, int repeats) const;
   bool IsMoving(Moment now, ProcessId source) const;

@@ -28,18 +28,6 @@ std::size_t PageBytesOn(const topology::Link& link) {
              : std::max<std::size_t>(link.cap_bits_per_second / 8 / 4, kPageBytesMin);
 }
 
-// Before format 5 a page has to fit into one message. Gateways ship such rows from the logs.
-void WithholdLargeRows(FillRows& answer) {
-  constexpr std::size_t kRowBytesMost = std::size_t{5} << 20;  // more than any one value
-  std::erase_if(answer.rows, [&](const crdt::RowUpdate& update) {
-    if (update.ApproximateBytes() <= kRowBytesMost) return false;
-    if (answer.page)
-      answer.page->known.push_back(KnownRowOf(crdt::StorageKey(update.key), update.row));
-    return true;
-  });
-  if (!answer.page && answer.rows.empty()) answer.more = false;
-}
-
 }  // namespace
 
 void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) {
@@ -134,7 +122,6 @@ void PartitionSender::Send(ProcessId asker, Cursor& cursor, FillRows answer) {
     cursor.skipper = {};
   }
   if (!cursor.gateway) return turn_.Send(asker, Pack(answer));
-  if (!ring_.Supports(Capability::kPageStreams)) WithholdLargeRows(answer);
   turn_.Send(*cursor.gateway, Pack(FilledElsewhere{asker, std::move(answer)}), turn_.Barrier());
 }
 

@@ -13,19 +13,19 @@ constexpr Duration kWarningInterval = std::chrono::minutes(1);
 // Peers speak at least once a second. A silent one may come back as another release.
 constexpr Duration kPeerForgottenAfter = std::chrono::seconds(4);
 // Processes that are restarted together do not all stop at the same instant, and a peer may yet
-// say that the system has left format 2.
+// say that the system has left its retired format.
 constexpr Duration kGivesUpAfter = std::chrono::seconds(8);
 
 // Only those who speak this protocol know the format that is next.
 constexpr Protocol ProtocolAfter(Format format) {
-  return ProtocolRequiredBy(static_cast<Format>(ReleaseOf(format).format + 1));
+  return std::max(kOldestPeerProtocol, ProtocolRequiredBy(static_cast<Format>(format + 1)));
 }
 
 }  // namespace
 
-// The first view of every region has format 2, so that proves nothing.
+// The first view of every region has a retired format, so that proves nothing.
 Format FormatGossip::known() const {
-  return ring_.format() > kOldestFormat ? std::max(ring_.format(), learned_) : learned_;
+  return ring_.HasRunningFormat() ? std::max(ring_.format(), learned_) : learned_;
 }
 
 bool FormatGossip::Take(Moment now, const Message& message) {
@@ -40,35 +40,37 @@ bool FormatGossip::Take(Moment now, const Message& message) {
     peers_[message.from] = {message.speaks, true, false, now.monotonic};
   if (!is_running()) {
     Peer& peer = Meet(now, message);
-    const bool ran_format_2 = peer.runs_format_2;
-    if (notice && peer.speaks >= kFormatProtocol) {
+    const bool ran_retired_format = peer.runs_retired_format;
+    if (notice && peer.speaks >= kOldestPeerProtocol) {
       peer.has_told = true;
-      peer.runs_format_2 = notice->format == kOldestFormat;
+      peer.runs_retired_format = IsRetiredFormat(notice->format);
     }
-    if (ran_format_2 != peer.runs_format_2) JudgePeers(now);
-    has_given_up_ |= peer.runs_format_2 && now.monotonic - *met_since_ >= kGivesUpAfter;
-    is_dropped = MeetsFormat2() || !peer.has_told;
+    if (ran_retired_format != peer.runs_retired_format) JudgePeers(now);
+    has_given_up_ |= peer.runs_retired_format && now.monotonic - *met_since_ >= kGivesUpAfter;
+    is_dropped = MeetsRetiredFormat() || !peer.has_told;
   }
   if (notice) OnNotice(message.from, *notice);
   if (call) OnCall(message.from, *call);
   return notice || call || is_dropped;
 }
 
-// Only with protocol 3 is it open whether a peer runs format 2, so that one is asked at once.
+// Only of release 0.5 is it open whether it runs a retired format, so that one is asked at once.
 FormatGossip::Peer& FormatGossip::Meet(Moment now, const Message& message) {
   Peer& peer = peers_[message.from];
   if (peer.speaks != message.speaks) {
-    const bool ran_format_2 = peer.runs_format_2;
-    peer = {message.speaks, message.speaks != kFormatProtocol, message.speaks < kFormatProtocol};
+    const bool ran_retired_format = peer.runs_retired_format;
+    peer = {message.speaks, message.speaks != kOldestPeerProtocol,
+            message.speaks < kOldestPeerProtocol};
     if (!peer.has_told) Tell(message.from, true);
-    if (ran_format_2 != peer.runs_format_2) JudgePeers(now);
+    if (ran_retired_format != peer.runs_retired_format) JudgePeers(now);
   }
   peer.heard_at = now.monotonic;
   return peer;
 }
 
 void FormatGossip::JudgePeers(Moment now) {
-  if (std::ranges::none_of(peers_, [](const auto& peer) { return peer.second.runs_format_2; })) {
+  if (std::ranges::none_of(peers_,
+                           [](const auto& peer) { return peer.second.runs_retired_format; })) {
     met_since_.reset();
     has_given_up_ = false;
   } else if (!met_since_) {
@@ -78,10 +80,12 @@ void FormatGossip::JudgePeers(Moment now) {
 }
 
 std::string FormatGossip::Objection() const {
-  const auto old =
-      std::ranges::find_if(peers_, [](const auto& peer) { return peer.second.runs_format_2; });
-  return ring_.topology().NameOf(old->first) +
-         " runs format 2, which this release cannot run beside; " + std::string(kWaysOutOfFormat2);
+  MERIDIAN_CHECK(MeetsRetiredFormat());
+  const auto old = std::ranges::find_if(
+      peers_, [](const auto& peer) { return peer.second.runs_retired_format; });
+  return ring_.topology().NameOf(old->first) + " runs a format older than " +
+         std::to_string(kOldestRunningFormat) + ", which this release cannot run beside; " +
+         std::string(kWaysOutOfRetiredFormat);
 }
 
 FormatNotice FormatGossip::Notice(bool wants_answer) const {
@@ -96,7 +100,7 @@ void FormatGossip::Tell(ProcessId process, bool wants_answer) {
   turn_.Send(process, Pack(notice));
 }
 
-// The notice lifts the ceiling of a process that has one. Release 0.2 logs it as unknown.
+// The notice tells the previous release that the system has been finalized.
 void FormatGossip::Refuse(Moment now, ProcessId from) {
   ++refused_messages_;
   const auto [entry, is_first] = refused_.try_emplace(from, Refused{now.monotonic, now.monotonic});
@@ -147,7 +151,7 @@ void FormatGossip::Tick(Moment now) {
   if (OwesRegionNews()) {
     for (const ProcessId process : OthersOfRegion()) Tell(process, false);
   }
-  if (known() != kOldestFormat) return;
+  if (!IsRetiredFormat(known())) return;
   for (const ProcessId process : OthersOfRegion()) {
     if (!peers_.contains(process)) Tell(process, true);
   }
@@ -155,7 +159,7 @@ void FormatGossip::Tick(Moment now) {
 
 Instant FormatGossip::NextDeadline() const {
   if (OwesRegionNews()) return next_notice_;
-  return is_final() || (peers_.empty() && known() != kOldestFormat) ? kNever : next_notice_;
+  return is_final() || (peers_.empty() && !IsRetiredFormat(known())) ? kNever : next_notice_;
 }
 
 // Only gateways are connected to other regions. They are drawn, because one of them may be dead.
@@ -178,7 +182,7 @@ std::optional<ProcessId> FormatGossip::NextHop(ProcessId to, Protocol needed) {
 // before it answers in its place.
 void FormatGossip::Send(const FormatCall& call) {
   if (call.to == ring_.self()) return answers_.push_back(call);
-  const Protocol needed = call.is_answer ? kFormatProtocol : ProtocolAfter(call.known);
+  const Protocol needed = call.is_answer ? kOldestPeerProtocol : ProtocolAfter(call.known);
   const std::optional<ProcessId> hop = NextHop(call.to, needed);
   if (!hop) return;
   const auto peer = peers_.find(*hop);
@@ -194,13 +198,12 @@ void FormatGossip::Send(const FormatCall& call) {
   Send({call.round, call.to, call.from, true, newest, 0, newest, {}});
 }
 
-// An earlier release is answered as if its own format were the newest.
+// The previous release is answered as if its own format were the newest.
 FormatCall FormatGossip::AnswerTo(const FormatCall& question) const {
-  const bool is_of_release_03 = question.newest == kNoFormat;
   const Format offered = std::clamp(question.newest, kOldestRunningFormat, newest());
   Format told = is_running() ? known() : kNoFormat;
-  if (known() == kOldestFormat && !is_of_release_03) told = FormatCall::kHasOldDisk;
-  if (MeetsFormat2()) told = kOldestFormat;
+  if (IsRetiredFormat(known())) told = FormatCall::kHasOldDisk;
+  if (MeetsRetiredFormat()) told = kOldestFormat;
   return {question.round, question.to,         question.from, true,
           offered,        RevisionOf(offered), told,          ring_.topology().epoch};
 }

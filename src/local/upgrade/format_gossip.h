@@ -1,16 +1,16 @@
 // What a node or gateway knows of its system's format, and how that spreads.
 //
-//     none, or 2 from the disk ──> 3 ──> 4 ──> 5 ──> 6      It only rises, and may skip a step.
+//     none, or 2 to 4 from the disk ──> 5 ──> 6      It only rises.
 //
-// Under a view of format 3 or less, a process exchanges a notice with its peers each second. From
-// format 4 on, only gateways of different regions do, and whoever knows more than its region's view
-// tells that region until the view has followed. So a finalized system pays nothing for this. A
-// process drops all messages of releases that lack its format.
+// Under a view of a retired format, a process exchanges a notice with its peers each second. After
+// that only gateways of different regions do, and whoever knows more than its region's view tells
+// that region until the view has followed. So a finalized system pays nothing for this. A process
+// drops all messages of releases that lack its format.
 //
-// This release does not run format 2. A peer that does is recognized by its protocol, or by its
-// notice if it is of release 0.3. While such a peer is heard, this process is held: it takes part
-// in nothing else. If that lasts, it gives up. It never tells of format 2 in a notice, so only
-// processes that run that format keep it alive.
+// This release does not run formats 2 to 4. A peer that does is recognized by its protocol, or by
+// its notice if it is of release 0.5. While such a peer is heard, this process is held: it takes
+// part in nothing else. If that lasts, it gives up. It never tells of a retired format in a notice,
+// so only processes that run that format keep it alive.
 //
 // The format that is in force in a region is that of its view, which follows (upgrade.h).
 //
@@ -33,8 +33,8 @@
 
 namespace meridian::local {
 
-inline constexpr std::string_view kWaysOutOfFormat2 =
-    "either upgrade to release 0.3 first and run `meridian upgrade finalize` there, or stop all "
+inline constexpr std::string_view kWaysOutOfRetiredFormat =
+    "either upgrade to release 0.5 first and run `meridian upgrade finalize` there, or stop all "
     "processes of the system and then start this release";
 
 class AdminGossip;
@@ -45,9 +45,9 @@ class FormatGossip {
   static constexpr FormatRelease kOwnRelease = ReleaseOf(kNewestFormat);
 
   // The references must outlive this object. `ceiling` is the newest protocol that the process
-  // speaks, but it never goes below that of format 3, and a later format lifts it.
+  // speaks until a later format lifts it. The simulator models the previous release with it.
   FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
-      : ring_(ring), turn_(turn), log_(log), ceiling_(std::max(ceiling, kFormatProtocol)) {}
+      : ring_(ring), turn_(turn), log_(log), ceiling_(std::max(ceiling, kOldestPeerProtocol)) {}
 
   // The records of `admin` then travel with the format. It must outlive this object.
   void CarryRecordsOf(AdminGossip& admin) { admin_ = &admin; }
@@ -75,17 +75,17 @@ class FormatGossip {
   Protocol speaks() const { return std::max(ceiling_, ProtocolRequiredBy(known())); }
   // Under a ceiling, the process passes for an earlier release.
   Format newest() const { return NewestFormatOf(speaks()); }
-  bool MeetsFormat2() const { return !is_running() && met_since_.has_value(); }
-  // Names a peer of format 2, and says what to do. Requires MeetsFormat2().
+  bool MeetsRetiredFormat() const { return !is_running() && met_since_.has_value(); }
+  // Names a peer of a retired format, and says what to do. Requires MeetsRetiredFormat().
   std::string Objection() const;
   // Whether the process has to end, with that objection.
-  bool HasGivenUp() const { return MeetsFormat2() && has_given_up_; }
+  bool HasGivenUp() const { return MeetsRetiredFormat() && has_given_up_; }
 
  private:
   struct Peer {
     Protocol speaks = 0;
     bool has_told = false;
-    bool runs_format_2 = false;
+    bool runs_retired_format = false;
     Instant heard_at;
   };
   struct Refused {
@@ -93,7 +93,7 @@ class FormatGossip {
     Instant next_warning;
   };
 
-  bool IsQuiet() const { return ring_.Supports(Capability::kQuietFormatGossip); }
+  bool IsQuiet() const { return ring_.HasRunningFormat(); }
   bool OwesRegionNews() const { return IsQuiet() && ring_.format() < known(); }
   bool Polls(ProcessId process, const Peer& peer) const;
   std::vector<ProcessId> OthersOfRegion() const;
@@ -115,7 +115,7 @@ class FormatGossip {
   Format learned_ = kNoFormat;
   bool is_new_system_ = false;
   std::map<ProcessId, Peer> peers_;
-  std::optional<Instant> met_since_;  // Some peer of format 2 has been heard ever since.
+  std::optional<Instant> met_since_;  // Some peer of a retired format is heard ever since.
   bool has_given_up_ = false;
   std::vector<FormatCall> answers_;
   std::map<ProcessId, Refused> refused_;

@@ -77,7 +77,7 @@ std::string FormatSurvey::Obstacles() const {
   return text;
 }
 
-bool FormatSurvey::FoundNoFormat2(Enough enough) const {
+bool FormatSurvey::FoundNoRetiredFormat(Enough enough) const {
   const auto is_free = [](const auto& one) {
     const FormatCall& answer = one.second;
     return answer.known < kOldestFormat && answer.revision == RevisionOf(answer.newest);

@@ -32,10 +32,11 @@ class FormatSurvey {
   const std::set<ProcessId>& awaited() const { return awaited_; }
   // Why the format must not be raised, for an operator. Empty if it may be.
   std::string Obstacles() const;
-  // Whether nobody who has answered runs format 2 or meets a peer that does, and so many nodes of
-  // each region have answered. Gateways have no disks, so those that are silent are not awaited.
+  // Whether nobody who has answered runs a retired format or meets a peer that does, and so many
+  // nodes of each region have answered. Gateways have no disks, so those that are silent are not
+  // awaited.
   enum class Enough : std::uint8_t { kAllNodes, kMostNodes };
-  bool FoundNoFormat2(Enough enough) const;
+  bool FoundNoRetiredFormat(Enough enough) const;
   // Whether no region was left out, and nobody who has answered has ever known a format.
   bool FoundNewSystem() const;
   // The newest format that all who have answered know, but at most the goal.

@@ -30,8 +30,8 @@ void Upgrade::Start(Moment now, const DiskOwner& owner) {
   owner_ = owner;
   on_disk_ = ClaimDisk(turn_, owner);
   gossip_.Learn(on_disk_);
-  began_in_format_2_ = IsHeld();
-  if (!began_in_format_2_) return;
+  has_old_disk_ = IsHeld();
+  if (!has_old_disk_) return;
   log_.Write(Severity::kInfo, WhyHeld());
   if (Rank() != 0) next_survey_ = now.monotonic + kOthersSurveyAfter + kProposersApart * Rank();
 }
@@ -48,11 +48,12 @@ bool Upgrade::Take(Moment now, const Message& message) {
 }
 
 std::string Upgrade::WhyHeld() const {
-  if (gossip_.MeetsFormat2()) return gossip_.Objection();
-  std::string why =
-      "its disks have format 2, and are opened once no region runs that format any more";
+  MERIDIAN_CHECK(IsHeld());
+  if (gossip_.MeetsRetiredFormat()) return gossip_.Objection();
+  std::string why = "its disks have format " + std::to_string(gossip_.known()) +
+                    ", and are opened once no region runs that format any more";
   if (obstacles_.empty()) return why;
-  return why + " (" + obstacles_ + "); " + std::string(kWaysOutOfFormat2) +
+  return why + " (" + obstacles_ + "); " + std::string(kWaysOutOfRetiredFormat) +
          "; if a region is lost, run `meridian region undrain --force " + ring_.region().name + '`';
 }
 
@@ -83,10 +84,9 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
                     "a topology change is under way; wait until it is complete");
     }
     if (gossip_.newest() < kNewestFormat) {
-      return refuse(api::Status::kConflict,
-                    "not upgraded: " + owner_.name + "; start it without --protocol");
+      return refuse(api::Status::kConflict, "not upgraded: " + owner_.name);
     }
-    BeginSurvey(now, kNewestFormat);  // Answers from before this request are no evidence for it.
+    BeginSurvey(now);  // Answers from before this request are no evidence for it.
   }
   operators_.push_back(tag);
   operators_wait_until_ = now.monotonic + kFinalizeTimeout;
@@ -107,11 +107,11 @@ bool Upgrade::RisesUnasked() const {
 bool Upgrade::SurveysUnasked() const {
   if (!ring_.IsKnown() || gossip_.is_final()) return false;
   if (gossip_.is_running()) return RisesUnasked();
-  return began_in_format_2_ || ring_.region().nodes.front().id.value == ring_.self().number;
+  return has_old_disk_ || ring_.region().nodes.front().id.value == ring_.self().number;
 }
 
-void Upgrade::BeginSurvey(Moment now, Format goal) {
-  survey_.emplace(ring_, ++last_round_, goal);
+void Upgrade::BeginSurvey(Moment now) {
+  survey_.emplace(ring_, ++last_round_, kNewestFormat);
   survey_ends_ = now.monotonic + kSurveyTimeout;
   next_step_ = now.monotonic;
 }
@@ -126,23 +126,21 @@ void Upgrade::JudgeSurvey(Moment now) {
     if (!is_late) survey_->OnAnswer(answer);
   }
   const auto enough = is_late ? FormatSurvey::Enough::kMostNodes : FormatSurvey::Enough::kAllNodes;
-  const bool may_count = !is_late || (began_in_format_2_ && !has_stood_still);
-  if (!gossip_.is_running() && may_count && !gossip_.MeetsFormat2() &&
-      survey_->FoundNoFormat2(enough)) {
-    is_new_system_ = !began_in_format_2_ && survey_->FoundNewSystem();
+  const bool may_count = !is_late || (has_old_disk_ && !has_stood_still);
+  if (!gossip_.is_running() && may_count && !gossip_.MeetsRetiredFormat() &&
+      survey_->FoundNoRetiredFormat(enough)) {
+    is_new_system_ = !has_old_disk_ && survey_->FoundNewSystem();
     Raise(now, kOldestRunningFormat);
   }
   if (is_new_system_) common_format_ = std::min(common_format_, survey_->CommonFormat());
   const Format goal = survey_->goal();
-  if (RisesUnasked() && operators_.empty() && common_format_ < goal) {
-    return BeginSurvey(now, common_format_);
-  }
   if (!survey_->awaited().empty() && !is_late) return;
   std::string obstacles = survey_->Obstacles();
   if (is_late && obstacles.empty()) obstacles = "the answers came too late; try again";
   survey_.reset();
   const bool is_news = std::exchange(obstacles_, obstacles) != obstacles;
-  if (is_news && IsHeld() && !gossip_.MeetsFormat2()) log_.Write(Severity::kWarning, WhyHeld());
+  if (is_news && IsHeld() && !gossip_.MeetsRetiredFormat())
+    log_.Write(Severity::kWarning, WhyHeld());
   if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
   if (RisesUnasked() && Supports(goal, Capability::kMergeChoice)) gossip_.LearnNewSystem();
   if (RisesUnasked() || !operators_.empty()) Raise(now, goal);
@@ -185,9 +183,7 @@ bool Upgrade::HasWork() const {
 void Upgrade::Tick(Moment now) {
   gossip_.Tick(now);
   if (!HasWork() || now.monotonic < next_step_) return;
-  if (!survey_ && SurveysUnasked() && now.monotonic >= next_survey_) {
-    BeginSurvey(now, RisesUnasked() ? common_format_ : kNewestFormat);
-  }
+  if (!survey_ && SurveysUnasked() && now.monotonic >= next_survey_) BeginSurvey(now);
   const bool is_slow = ++steps_ > kQuickSteps && operators_.empty();
   next_step_ = now.monotonic + (is_slow ? kSlowUpgradeStep : kUpgradeStep);
   if (gossip_.is_final() || (operators_.empty() && !SurveysUnasked())) survey_.reset();

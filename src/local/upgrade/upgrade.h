@@ -1,11 +1,11 @@
 // A node's part in raising the format of its system.
 //
-//     to 3   empty disks        survey: all nodes answer, and nobody runs format 2
-//            disks of format 2  the same; after a wait, most nodes of each region do
-//     to 6   operator           survey: every process runs this release
-//            a new system       the same, where the first survey found that nobody had a format
+//     to 5   empty disks         survey: all nodes answer, and nobody runs a retired format
+//            disks of 2, 3 or 4  the same; after a wait, most nodes of each region do
+//     to 6   operator            survey: every process runs this release
+//            a new system        the same, where the first survey found that nobody had a format
 //
-// A new system with processes of an earlier release takes the newest format that all of them know.
+// A new system with processes of the previous release keeps that one's format.
 //
 // Then, or when another process says so (format_gossip.h), the disk is marked, and the region
 // decides a view with the new format.
@@ -46,10 +46,10 @@ class Upgrade final : public Part {
   // Call this with every message. If it returns true, nothing else may be done with the message.
   bool Take(Moment now, const Message& message);
   // While a node is held, nothing of it runs but this part.
-  bool IsHeld() const { return gossip_.known() == kOldestFormat || gossip_.MeetsFormat2(); }
+  bool IsHeld() const { return IsRetiredFormat(gossip_.known()) || gossip_.MeetsRetiredFormat(); }
   // Requires IsHeld().
   std::string WhyHeld() const;
-  bool began_in_format_2() const { return began_in_format_2_; }
+  bool has_old_disk() const { return has_old_disk_; }
 
   // The answer goes through the turn: a refusal, or success once this region has the new format.
   void Finalize(Moment now, RequestTag tag);
@@ -69,7 +69,7 @@ class Upgrade final : public Part {
   bool RisesUnasked() const;
   bool SurveysUnasked() const;
   bool HasWork() const;
-  void BeginSurvey(Moment now, Format goal);
+  void BeginSurvey(Moment now);
   void JudgeSurvey(Moment now);
   void Raise(Moment now, Format format);
   bool AwaitsView() const;
@@ -83,7 +83,7 @@ class Upgrade final : public Part {
   FormatGossip gossip_;
   DiskOwner owner_;
   Format on_disk_ = kNoFormat;
-  bool began_in_format_2_ = false;
+  bool has_old_disk_ = false;
   bool is_new_system_ = false;
   Format common_format_ = gossip_.newest();  // No survey has found a process that lacks it.
   std::uint64_t last_round_;

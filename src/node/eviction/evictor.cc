@@ -205,7 +205,7 @@ void Evictor::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   if (!visit_ && planned_.empty()) {
     for (const topology::Placement& placement : ring_.topology().placements) {
-      if (placement.IsCache() && ring_.Supports(Capability::kEviction)) Plan(now, placement);
+      if (placement.IsCache()) Plan(now, placement);
     }
     next_ = caches_.empty() ? kNever : now.monotonic + kBetweenEvictionPlans;
     if (planned_.empty()) return;

@@ -138,9 +138,7 @@ types::HomeTerms TermsOfHome(Moment now, const topology::Namespace& space,
   return {.layout = LayoutOfHome(ring.topology(), space.placement),
           .database = InfoOfDatabase(ring.topology(), space),
           .now = now.wall,
-          .limits = api::LimitsIn(ring, budget_bytes),
-          .pages_values = ring.Supports(Capability::kPagedValues),
-          .renews_waits = ring.Supports(Capability::kRenewedWaits)};
+          .limits = api::LimitsIn(ring, budget_bytes)};
 }
 
 api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::Topology& topology,

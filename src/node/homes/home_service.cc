@@ -239,7 +239,7 @@ void HomeService::Describe(Moment now, api::Report& report) const {
 }
 
 local::Shortage HomeService::ShortageOf(crdt::PartitionKey partition) const {
-  const local::Shortage own{host_.options.Room(ring_), {ring_.self().number}};
+  const local::Shortage own{host_.options.Room(), {ring_.self().number}};
   const topology::PreferenceList* const list = ring_.ListOf(partition);
   if (list == nullptr) return own;
   return std::ranges::max(own, local::ShortageOfQuorum(*list, host_.liveness), {},

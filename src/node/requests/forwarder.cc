@@ -66,8 +66,7 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
   started.slot = local::SlotOfToken(token);
   if (IsOrdered(started.command)) {
-    const bool has_receipt =
-        started.writes() && ring_.Supports(Capability::kReceipts) && request.list->primaries > 1;
+    const bool has_receipt = started.writes() && request.list->primaries > 1;
     if (has_receipt && !route.attempt) {
       route.attempt = {{Self(), id}, static_cast<std::uint32_t>(Milliseconds(timeout)) + 1};
     }
@@ -102,7 +101,7 @@ bool Forwarder::IsSequencer(Moment now, const topology::PreferenceList& list, Ro
 }
 
 bool Forwarder::HasFitterPrimary(const KeyRequest& request) const {
-  if (liveness_.AreAllHealthy() || !ring_.Supports(Capability::kHealthNotices)) return false;
+  if (liveness_.AreAllHealthy()) return false;
   const DiskRoom needed = LeastRoomFor(request.command);
   Health own = liveness_.HealthOf(Self());
   own.is_unfilled = false;  // The caller knows whether it has this partition.

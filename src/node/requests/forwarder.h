@@ -18,7 +18,7 @@
 // falls silent, unless it may have written there. A primary passes such a command on only to one
 // before it in the preference list, so it cannot go round in circles.
 //
-// From format 4 on, sequencers keep receipts of forwarded writes (local/ordered/receipts.h). So the
+// Sequencers keep receipts of forwarded writes (local/ordered/receipts.h). So the
 // node that a client has asked tries such a write again, under a new id, if it may have been done.
 //
 // From format 5 on, the steps that are gathered for one sequencer make their first try as a group,
@@ -81,7 +81,7 @@ class Forwarder {
   // To be answered within `timeout`. `id` is unique also over restarts.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout, Route route = {});
   // Commands for sequencers that are started between these two calls leave at the second.
-  void BeginGathering() { is_gathering_ = ring_.Supports(Capability::kStepGroups); }
+  void BeginGathering() { is_gathering_ = true; }
   void EndGathering(Moment now, Tickets& tickets);
   // Whether this node is the one to run a command for the partition's sequencer.
   bool IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const;

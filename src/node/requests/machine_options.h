@@ -73,12 +73,7 @@ struct RingNodeOptions {
   Duration timeout_max = std::chrono::seconds(60);
   Duration checkpoint_interval = std::chrono::seconds(10);
 
-  // Peers of an earlier release would go on sending new values to a scarce disk that votes.
-  DiskRoom Room(const topology::Ring& ring) const {
-    const DiskRoom room = gauge == nullptr ? DiskRoom::kPlenty : gauge->Room();
-    const bool is_unknown = room == DiskRoom::kScarce && !ring.Supports(Capability::kHealthNotices);
-    return is_unknown ? DiskRoom::kNone : room;
-  }
+  DiskRoom Room() const { return gauge == nullptr ? DiskRoom::kPlenty : gauge->Room(); }
   bool IsStalled() const { return gauge != nullptr && gauge->IsStalled(); }
   DiskSpace Space() const { return gauge == nullptr ? DiskSpace{} : gauge->Space(); }
 };

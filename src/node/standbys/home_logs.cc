@@ -105,17 +105,13 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement,
   homelog::Settings settings{.self = ring_.self().region,
                              .first_home = placement.home,
                              .survives_region = placement.survives == topology::Survives::kRegion,
-                             .log_bytes_max = local::BudgetOf(topology.limits, space),
-                             .streams_pages = ring_.Supports(Capability::kPageStreams),
-                             .echoes_beats = ring_.Supports(Capability::kLargeCommands),
-                             .serves_reads = ring_.Supports(Capability::kNearestReads)};
+                             .log_bytes_max = local::BudgetOf(topology.limits, space)};
   for (const auto& [id, copies] : placement.replicas) {
     const topology::Region& region = *topology.FindRegion(id);
     settings.members[id] = region.name;
     if (id == placement.leaving || !topology::Topology::Serves(region)) settings.leaving.insert(id);
     if (region.state == topology::RegionState::kDrained) settings.drained.insert(id);
   }
-  if (!ring_.Supports(Capability::kHealthNotices)) return settings;
   settings.notes = {host_.fitness(home.partition), host_.awaited.ClosedInANewLog()};
   std::erase_if(settings.notes.awaited, [&](NamespaceId id) {
     const topology::Namespace* const database = topology.FindNamespace(id);

@@ -77,8 +77,7 @@ void LoggedRequest::Log(Moment now, const std::string& space, types::HomeSlot& s
   effects.logged = std::make_shared<homelog::Logged>(std::move(logged));
   rows_.MoveWritesTo(decided);
   const homelog::Settings& settings = member_.memory().settings;
-  api::MarkHome(decided.decision.result, settings.self,
-                settings.serves_reads ? Encode(copy_.state().last.at) : Bytes());
+  api::MarkHome(decided.decision.result, settings.self, Encode(copy_.state().last.at));
 }
 
 }  // namespace meridian::node

@@ -20,13 +20,9 @@ std::string ReadyRegionJson(const api::ReadinessEvidence& evidence) {
 
 }  // namespace
 
-void RegionReadiness::OnReturn(const local::RegionReturn& told) {
-  holds_all_ = holds_all_ || told.holds_all;
-  missing_ = told.missing;
-}
-
 void RegionReadiness::OnStanding(Moment now, ProcessId gateway, const local::RegionStanding& told) {
-  OnReturn(told.returned);
+  holds_all_ = holds_all_ || told.returned.holds_all;
+  missing_ = told.returned.missing;
   standings_[gateway] = {now.monotonic, told};
 }
 

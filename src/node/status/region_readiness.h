@@ -14,7 +14,6 @@ namespace meridian::node {
 
 class RegionReadiness {
  public:
-  void OnReturn(const local::RegionReturn& told);
   void OnStanding(Moment now, ProcessId gateway, const local::RegionStanding& told);
   // An operator has decided that the region need not catch up.
   void Admit() { holds_all_ = true; }

@@ -11,7 +11,6 @@
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/cluster_commands.h"
-#include "redis/jobs/earlier_release.h"
 #include "redis/jobs/global_wait.h"
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
@@ -123,7 +122,7 @@ void OnStep(Call& call, std::size_t followers) {
   api::ClientAnswer& answer = call.answers[0];
   if (answer.maybe) return FailUpToLastWrite(call, followers);
   if (!api::HasFailed(answer.status)) {
-    ProgramResult result = ExplainedResultIn(std::exchange(answer, {}));
+    ProgramResult result = ResultIn(std::exchange(answer, {}));
     if (result.replies.size() != 1 + followers) return call.FailWith(DamagedResult());
     if (followers == 0 || !std::ranges::all_of(result.replies, IsErrorReply)) {
       call.reply.Adopt(std::move(result.replies[0]));

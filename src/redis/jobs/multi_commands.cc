@@ -14,7 +14,6 @@
 #include "redis/activity.h"
 #include "redis/command_table.h"
 #include "redis/jobs/dispatch.h"
-#include "redis/jobs/earlier_release.h"
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/steps.h"
 #include "redis/multi.h"
@@ -135,7 +134,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
             answer.maybe ? "ERR not run, because an earlier command failed; try again" : error;
         continue;
       }
-      ProgramResult result = ExplainedResultIn(std::move(answer));
+      ProgramResult result = ResultIn(std::move(answer));
       if (result.digests != digests) return call.reply.NullArray();
       if (result.replies.size() != places.size()) return call.FailWith(DamagedResult());
       for (std::size_t i = 0; i < places.size(); ++i) {

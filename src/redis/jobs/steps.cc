@@ -5,7 +5,6 @@
 
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
-#include "redis/jobs/earlier_release.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -55,7 +54,7 @@ bool MaySpanSlots(const Call& call) {
 void RunAsOneStep(Call& call) {
   if (!IsOneSlot(KeysOf(*call.command, call.words))) return call.Fail(kCrossSlot);
   call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
-    ProgramResult result = ExplainedResultIn(std::move(done.answers[0]));
+    ProgramResult result = ResultIn(std::move(done.answers[0]));
     if (result.replies.size() != 1) return done.FailWith(DamagedResult());
     done.reply.Adopt(std::move(result.replies[0]));
     PublishAll(done, std::move(result.messages), [](Call&) {});

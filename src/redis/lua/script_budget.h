@@ -18,8 +18,6 @@ namespace meridian::redis {
 
 struct ScriptBudget {
   static constexpr std::uint64_t kStepsMax = 100'000'000;
-  // Release 0.3 limited only the time, and whatever it ran must keep running.
-  static constexpr Duration kAlwaysGranted = std::chrono::milliseconds(200);
   static constexpr Duration kLuaTimeMax = std::chrono::seconds(2);
   static constexpr Duration kTimeMax = std::chrono::seconds(10);
 
@@ -34,8 +32,7 @@ struct ScriptBudget {
     return kStepsMax + 4 * kStepsMax * limits.growth / CommandLimits::kFullGrowth;
   }
   bool HasTooManySteps() const {
-    return (steps - earlier_steps > kStepsMax || steps > all_steps_max()) &&
-           time() > kAlwaysGranted;
+    return steps - earlier_steps > kStepsMax || steps > all_steps_max();
   }
   bool IsSpent() const {
     return HasTooManySteps() || lua_time > lua_time_max() || time() > kTimeMax;

@@ -9,6 +9,7 @@
 
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -23,8 +24,8 @@ struct ConcurrentPair {
   ByteView setup;
   ByteView first;
   ByteView second;
-  ByteView outcome;                            // This is what DescribeKey returns afterwards.
-  Capability needs = Capability::kSequencers;  // An earlier format has another outcome.
+  ByteView outcome;                   // This is what DescribeKey returns afterwards.
+  std::optional<Capability> needs{};  // An earlier format has another outcome.
 };
 
 std::span<const ConcurrentPair> ConcurrentPairs();

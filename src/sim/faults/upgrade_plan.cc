@@ -10,11 +10,6 @@ namespace {
 
 constexpr int kTriesToFinalize = 12;
 
-const char* ReleaseNameOf(Origin origin) {
-  if (origin == Origin::kFormat3) return "0.3";
-  return origin == Origin::kFormat4 ? "0.4" : "0.5";
-}
-
 }  // namespace
 
 Origin DrawOrigin(Random random) {
@@ -36,9 +31,9 @@ std::vector<ProcessId> UpgradePlan::Processes() const {
 void UpgradePlan::Start() {
   if (origin_ == Origin::kFinalized || origin_ == Origin::kNew) return;
   if (IsRolling()) Finalize(kTriesToFinalize);
-  // The model of release 0.2 stays in its format only while it waits for another node. So the only
-  // node of a system is replaced before it has run.
-  if (origin_ == Origin::kFormat2 && cluster_.nodes().size() == 1) {
+  // The model of an old release stays in its format only while it waits for another node. So the
+  // only node of a system is replaced before it has run.
+  if (HasOldDisks(origin_) && cluster_.nodes().size() == 1) {
     cluster_.Install(cluster_.nodes().front(), false);
     Restart(cluster_.nodes().front());
   }
@@ -75,22 +70,22 @@ void UpgradePlan::Finalize(int tries_left) {
                          [this, tries_left] { Finalize(tries_left - 1); });
 }
 
-// A disk of this run begins with its owner. Its view is what release 0.2 would have stored too.
+// A disk of this run begins with its owner. Its view is what the old release would have stored too.
 void UpgradePlan::CheckDisks(Violations& violations) const {
   for (const ProcessId node : cluster_.nodes()) {
-    const bool is_held = cluster_.IsUp(node) && cluster_.formats(node).known() == kOldestFormat;
+    const bool is_held = cluster_.IsUp(node) && IsRetiredFormat(cluster_.formats(node).known());
     if (!is_held) continue;
     OrStop(cluster_.at(node).disk().Scan(Column::kMeta, {}, {}, [&](const Entry& entry) {
       if (entry.key == local::kOwnerKey || entry.key == "view") return true;
       violations.Add("finalized: " + ToString(node) + " has written " + Bytes(entry.key) +
-                     " to a disk of format 2");
+                     " to an old disk");
       return false;
     }));
   }
 }
 
 void UpgradePlan::Look(Violations& violations) {
-  if (origin_ == Origin::kFormat2) LookAtFormat2(violations);
+  if (HasOldDisks(origin_)) LookAtOldDisks(violations);
   if (IsRolling()) LookAtFinalizing(violations);
 }
 
@@ -110,12 +105,11 @@ void UpgradePlan::LookAtFinalizing(Violations& violations) {
         (process.role != Role::kNode ||
          std::ranges::count(region->nodes, NodeId{process.number}, &topology::Node::id) != 0);
     if (takes_part && cluster_.RunsPreviousRelease(process))
-      violations.Add("finalized: " + ToString(process) + " still runs release " +
-                     ReleaseNameOf(origin_));
+      violations.Add("finalized: " + ToString(process) + " still runs release 0.5");
   }
 }
 
-void UpgradePlan::LookAtFormat2(Violations& violations) {
+void UpgradePlan::LookAtOldDisks(Violations& violations) {
   CheckDisks(violations);
   bool is_any_running = false;
   for (const ProcessId process : Processes()) {
@@ -126,13 +120,13 @@ void UpgradePlan::LookAtFormat2(Violations& violations) {
                      " has the newest format, and nobody asked");
     if (cluster_.formats(process).HasGivenUp()) Restart(process);
   }
-  if (!is_any_running || std::exchange(has_left_format_2_, true)) return;
+  if (!is_any_running || std::exchange(has_opened_disks_, true)) return;
   for (const topology::Region& region : cluster_.topology().regions) {
     const auto old = std::ranges::count_if(region.nodes, [&](const topology::Node& node) {
       return cluster_.RunsPreviousRelease(NodeProcess(region.id, node.id));
     });
     if (2 * old < std::ssize(region.nodes)) continue;
-    violations.Add("finalized: " + region.name + " still runs format 2");
+    violations.Add("finalized: " + region.name + " still runs a retired format");
   }
 }
 

@@ -1,12 +1,12 @@
 // A system of an earlier release is upgraded during the other faults, and its checker.
 //
-//     the processes are replaced a few at a time, also those of format 2, which should be stopped
+//     the processes are replaced a few at a time, also on old disks, where they should be stopped
 //     a new process that gives up is started again, as a service manager would do
-//     in a system of format 3 to 5, an operator keeps trying to finalize, also far too early
+//     in a system of format 5, an operator keeps trying to finalize, also far too early
 //
-// No disk may change, and no process may take format 3, while a region still runs format 2. None
-// may take the newest format unasked, or while a process that takes part runs an earlier release.
-// In the end all have the format that any of them knows.
+// No disk may change, and no process may take format 5, while a region still runs a retired format.
+// None may take the newest format unasked, or while a process that takes part runs an earlier
+// release. In the end all have the format that any of them knows.
 
 #pragma once
 
@@ -37,10 +37,10 @@ class UpgradePlan {
   std::optional<std::string> Complaint() const;
 
  private:
-  bool IsRolling() const { return origin_ >= Origin::kFormat3; }
+  bool IsRolling() const { return origin_ == Origin::kFormat5; }
   void Step();
   void Finalize(int tries_left);
-  void LookAtFormat2(Violations& violations);
+  void LookAtOldDisks(Violations& violations);
   void LookAtFinalizing(Violations& violations);
   void Restart(ProcessId process);
   std::vector<ProcessId> Processes() const;
@@ -53,7 +53,7 @@ class UpgradePlan {
   // These were away when the format rose. They can learn the format before they learn that.
   std::set<RegionId> unasked_;
   std::size_t at_once_ = 1;
-  bool has_left_format_2_ = false;
+  bool has_opened_disks_ = false;
   bool is_finalized_ = false;  // The operator has been told so.
 };
 

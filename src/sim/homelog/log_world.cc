@@ -26,10 +26,7 @@ std::string LetterOf(RegionId id) {
 
 LogWorld::LogWorld(std::uint16_t regions, bool survives_region, Random random, Show show)
     : random_(random), show_(std::move(show)), checker_(survives_region) {
-  settings_ = {.first_home = {1},
-               .survives_region = survives_region,
-               .streams_pages = true,
-               .echoes_beats = true};
+  settings_ = {.first_home = {1}, .survives_region = survives_region};
   for (std::uint16_t id = 1; id <= regions; ++id) settings_.members[{id}] = LetterOf({id});
   for (const auto& [id, name] : settings_.members) {
     Region& region = regions_[id];

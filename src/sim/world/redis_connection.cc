@@ -18,7 +18,7 @@ constexpr Duration kAskAgainAfter = std::chrono::milliseconds(20);
 }  // namespace
 
 bool HasSequencers(const SimCluster& cluster, ProcessId node) {
-  return cluster.at(node).up() && cluster.ring_node(node).ring().Supports(Capability::kSequencers);
+  return cluster.at(node).up() && cluster.ring_node(node).ring().HasRunningFormat();
 }
 
 RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,

@@ -88,11 +88,11 @@ bool HasRunInHome(const api::Transact& step, types::OrderedSlot& slot) {
   return redis::ReadReceipt(*home, row).value().number >= step.ticket.number;
 }
 
-void GiveFormat2(SimStorage& disk, const local::DiskOwner& owner) {
+void GiveFormat(SimStorage& disk, const local::DiskOwner& owner, Format format) {
   Turn turn(NodeProcess(owner.region, owner.node), disk);
   local::ClaimDisk(turn, owner);
   OrStop(disk.Apply(turn.Take().writes));
-  local::SetDiskFormat(turn, owner, kOldestFormat);
+  local::SetDiskFormat(turn, owner, format);
   OrStop(disk.Apply(turn.Take().writes));
   disk.Sync(disk.applied());
   disk.Crash();  // Nothing is lost, and the ids of batches begin anew.
@@ -155,16 +155,16 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
   if (const auto rewrite = RewriteOf(options_.plant)) network_.SetRewrite(rewrite);
   if (options_.origin == Origin::kFinalized || options_.origin == Origin::kNew) return;
   for (const auto& [id, process] : processes_) Install(id, true);
-  if (options_.origin != Origin::kFormat2) return;
+  if (!HasOldDisks(options_.origin)) return;
   for (const ProcessId node : nodes_) {
-    GiveFormat2(at(node).disk(), local::DiskOwner::Of(options_.topology, node));
+    GiveFormat(at(node).disk(), local::DiskOwner::Of(options_.topology, node), FirstFormat());
   }
 }
 
 void SimCluster::Deliver(Message message) {
   const auto to = processes_.find(message.to);
   if (to == processes_.end()) return;
-  if (ProtocolOf(message.to) < kFormatProtocol) return;
+  if (ProtocolOf(message.to) < kOldestPeerProtocol) return;
   if (options_.plant == Plant::kPushOnly && UnpackIf<local::AdminPull>(message.body)) return;
   const auto is_held_up = [&](const auto& delayed) {
     return now() < delayed.second && message.body.find(delayed.first) != Bytes::npos;
@@ -186,10 +186,8 @@ void SimCluster::Install(ProcessId process, bool is_previous) {
 
 Protocol SimCluster::ProtocolOf(ProcessId process) const {
   const bool lies =
-      options_.plant == Plant::kFinalizeEarly || options_.plant == Plant::kFinalizeBeside03 ||
-      options_.plant == Plant::kFinalizeBeside04 || options_.plant == Plant::kFinalizeBeside05;
+      options_.plant == Plant::kFinalizeEarly || options_.plant == Plant::kFinalizeBeside05;
   if (lies || !RunsPreviousRelease(process)) return kNewestProtocol;
-  if (options_.origin == Origin::kFormat2) return kFormatProtocol - 1;
   return ProtocolRequiredBy(options_.origin == Origin::kNew ? kPreviousFormat : FirstFormat());
 }
 
@@ -311,7 +309,7 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
       wan::GatewayOptions options;
       options.topology = file;
       options.self = process;
-      if (options_.origin != Origin::kFormat2) options.protocol_ceiling = ProtocolOf(process);
+      if (!HasOldDisks(options_.origin)) options.protocol_ceiling = ProtocolOf(process);
       options.boot_id = HashOf(ToString(process), ++starts_) | 1;
       options.beats_per_held_dots = options_.beats_per_held_dots;
       options.large_messages = options_.large_messages;
@@ -371,7 +369,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   if (options_.plant == Plant::kHideStalls) options.cpu_clock = RacingCpuClock;
   if (options_.plant == Plant::kReadWholeLeaves) options.verifying.small_leaf_rows = SIZE_MAX;
   options.view_change.first_format = FirstFormat();
-  if (options_.origin != Origin::kFormat2) options.protocol_ceiling = ProtocolOf(process);
+  if (!HasOldDisks(options_.origin)) options.protocol_ceiling = ProtocolOf(process);
   if (Encode(file) == Encode(first_view_->layout.topology))
     options.view_change.first_view = first_view_;
   options.loading.disk_birth = 1 + copies_[process];

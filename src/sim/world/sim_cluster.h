@@ -62,8 +62,6 @@ enum class Plant {
   kReadWholeLeaves,  // collection verifies a Merkle leaf in one turn, however large it is
   kEraseAtCut,       // a line proves no more than the stable cut: expired winners go too early
   kFinalizeEarly,    // release 0.2 answers a survey as if it were this one
-  kFinalizeBeside03,  // so does release 0.3
-  kFinalizeBeside04,  // so does release 0.4
   kFinalizeBeside05,  // so does release 0.5
   kConfirmEarly,      // a write at global_quorum is confirmed without waiting for another region
   kHideRemoteRows,    // other regions that are asked for a row say that they have none
@@ -121,10 +119,15 @@ enum class Origin {
   kFinalized,  // It has the newest format from its first view on, and serves at once.
   kNew,        // Its disks are empty, and it finds out that no region has a format.
   kFormat2,    // Its disks have format 2, and all its processes run release 0.2.
-  kFormat3,    // It has format 3 from its first view on, and all its processes run release 0.3.
-  kFormat4,    // It has format 4 from its first view on, and all its processes run release 0.4.
+  kFormat3,    // Its disks have format 3, and all its processes run release 0.3.
+  kFormat4,    // Its disks have format 4, and all its processes run release 0.4.
   kFormat5,    // It has format 5 from its first view on, and all its processes run release 0.5.
 };
+
+// Whether this release opens the system's disks, but does not run beside its processes.
+constexpr bool HasOldDisks(Origin origin) {
+  return origin >= Origin::kFormat2 && origin <= Origin::kFormat4;
+}
 
 struct ClusterOptions {
   topology::Topology topology;
@@ -191,8 +194,8 @@ class SimCluster {
   bool WasReplaced(ProcessId node) const { return replaced_.contains(node); }
 
   // Chooses whether the process's next start is of the release that the system began with. That is
-  // modelled by this one: as 0.2 it announces protocol 2 and hears nothing, so it never opens its
-  // disk, and as a later release it is held to that one's protocol.
+  // modelled by this one: as 0.2 to 0.4 it announces that protocol and hears nothing, so it never
+  // opens its disk, and as 0.5 it is held to that one's protocol.
   void Install(ProcessId process, bool is_previous);
   bool RunsPreviousRelease(ProcessId process) const { return running_previous_.contains(process); }
   // Requires that the process is up.

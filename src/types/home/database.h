@@ -21,8 +21,6 @@ struct HomeTerms {
   HomeDatabaseInfo database{};
   WallTime now{};
   CommandLimits limits{};
-  bool pages_values = false;  // These two are capabilities of the format.
-  bool renews_waits = false;
   std::string why_no_room{};  // If this is set, keys may only shrink.
   bool notes_writes = false;  // The effects list the commands that have changed something.
 };
@@ -89,7 +87,6 @@ class HomeDatabase final : public PageStore {
   void ErasePage(std::uint64_t page) override;
   void AbandonPage(std::uint64_t page, std::uint8_t height) override;
   void ReportDamage() override;
-  bool PagesLargeEntries() const override { return unit_.terms.pages_values; }
   bool Afford(std::size_t entries) override { return unit_.rows.Afford(entries); }
 
  private:

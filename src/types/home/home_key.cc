@@ -203,7 +203,7 @@ void HomeKey::Clear(Kind kind) {
 void HomeKey::Replace(ByteView value, std::uint64_t ttl_ms) {
   Bytes own(value);  // It may point into this key.
   if (!Grow(Kind::kRegister, value.size())) return;
-  if (own.size() > Tree::kRootEntryBytesMax && database_.PagesLargeEntries()) {
+  if (own.size() > Tree::kRootEntryBytesMax) {
     head_.clear();
     entries_.empty() ? entries_.Insert(0, {{}, std::move(own)})
                      : entries_.Replace(0, std::move(own));

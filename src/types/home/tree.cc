@@ -316,7 +316,7 @@ void Tree::Erase(std::uint64_t rank, std::uint64_t count) {
   if (count == 0) return;
   EraseIn(root_, rank, rank + count);
   while (root_.children.size() == 1 && Load(root_, root_.children.front()) != nullptr) {
-    if (IsOneLargeEntry(*root_.children.front().node) && pages_->PagesLargeEntries()) break;
+    if (IsOneLargeEntry(*root_.children.front().node)) break;
     const TreeNode::Child only = std::move(root_.children.front());
     if (only.page != 0) pages_->ErasePage(only.page);
     root_ = std::move(*only.node);
@@ -365,7 +365,7 @@ void Tree::SaveBelow(TreeNode& node) {
 }
 
 void Tree::Save() {
-  if (IsOneLargeEntry(root_) && pages_->PagesLargeEntries()) Deepen();
+  if (IsOneLargeEntry(root_)) Deepen();
   SaveBelow(root_);
 }
 

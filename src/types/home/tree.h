@@ -34,8 +34,6 @@ class PageStore {
   // The page, and all below it, are to be erased later. A leaf has the height 0.
   virtual void AbandonPage(std::uint64_t page, std::uint8_t height) = 0;
   virtual void ReportDamage() = 0;
-  // Whether a large entry gets a page even if it is the only one of its tree.
-  virtual bool PagesLargeEntries() const { return false; }
   // Counts so many entries as work. Returns false, and spoils the run, if that is too much.
   virtual bool Afford(std::size_t entries) = 0;
 

@@ -12,8 +12,6 @@ namespace {
 constexpr Duration kBetweenLoadingSteps = std::chrono::milliseconds(200);
 constexpr Duration kSilentAfter = std::chrono::seconds(3);
 constexpr Duration kRenewGoalAfter = std::chrono::seconds(5);
-// By then release 0.3 has had two reports of its nodes. Its answers are large, and come at once.
-constexpr Duration kHoldingsSettleIn = std::chrono::seconds(1);
 // A node with an intact disk waits so long for a region that is not heard at all.
 constexpr Duration kSilentRegionIsGiven = std::chrono::seconds(5);
 // It waits so long for nodes to report, here or in a region whose gateways are heard.
@@ -115,8 +113,8 @@ void LoadingCheck::StepOfReturn(Moment now, std::uint64_t missing_before) {
 
 bool LoadingCheck::IsSilent(Moment now, RegionId region) const {
   Instant heard_at = first_asked_at_;
-  for (const auto& [process, gateway] : gateways_) {
-    if (process.region == region) heard_at = std::max(heard_at, gateway.heard_at);
+  for (const auto& [gateway, at] : heard_at_) {
+    if (gateway.region == region) heard_at = std::max(heard_at, at);
   }
   return now.monotonic - heard_at >= kSilentRegionIsGiven;
 }
@@ -165,15 +163,10 @@ bool LoadingCheck::LacksWhatCanCome(Moment now) const {
   return false;
 }
 
-void LoadingCheck::Ask(Moment now, RegionId region, Goal& goal) {
-  for (const auto& [process, gateway] : gateways_) {
-    if (process.region != region || now.monotonic - gateway.heard_at > kSilentAfter) continue;
-    if (gateway.can_be_asked) {
-      turn_.Send(process, Pack(AcknowledgedRequest{goal.id}));
-    } else {
-      turn_.Send(process, Pack(HoldingsRequest{ring_.IsJoining()}));
-      goal.ask_at = now.monotonic + kHoldingsSettleIn;
-    }
+void LoadingCheck::Ask(Moment now, RegionId region, const Goal& goal) {
+  for (const auto& [gateway, heard_at] : heard_at_) {
+    if (gateway.region == region && now.monotonic - heard_at <= kSilentAfter)
+      turn_.Send(gateway, Pack(AcknowledgedRequest{goal.id}));
   }
 }
 
@@ -181,12 +174,6 @@ void LoadingCheck::OnAnswer(Moment now, RegionId from, const AcknowledgedAnswer&
   const auto goal = goals_.find(from);
   if (goal == goals_.end() || goal->second.id != answer.id || answer.epoch != epoch_.value) return;
   Take(now, goal->second, answer.partitions);
-}
-
-void LoadingCheck::OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer) {
-  const auto goal = goals_.find(from.region);
-  if (goal == goals_.end() || gateways_[from].can_be_asked || answer.epoch != epoch_.value) return;
-  if (now.monotonic - began_ >= kHoldingsSettleIn) Take(now, goal->second, answer.partitions);
 }
 
 void LoadingCheck::Take(Moment now, Goal& goal,

@@ -35,17 +35,13 @@ class LoadingCheck {
       : ring_(ring), replicas_(replicas), turn_(turn), last_id_(boot_id) {}
 
   // Call this with every message from another region.
-  void Heard(Moment now, ProcessId gateway, Protocol speaks) {
-    gateways_[gateway] = {now.monotonic, speaks >= kLoadingProtocol};
-  }
+  void Heard(Moment now, ProcessId gateway) { heard_at_[gateway] = now.monotonic; }
   // Call this too if that message carries rows.
   void HeardRows(Moment now, RegionId from, std::size_t bytes);
   // The questions drive the check, so it ends when no node asks any more.
   void OnQuestion(Moment now, ProcessId from, Protocol speaks,
                   const local::LoadingQuestion& question);
   void OnAnswer(Moment now, RegionId from, const AcknowledgedAnswer& answer);
-  // A gateway of release 0.3 tells only what its region was last reported to hold.
-  void OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer);
 
   // Whether some node of this region has lately said that it is loading.
   bool IsLoading(Moment now) const;
@@ -61,10 +57,6 @@ class LoadingCheck {
     bool is_returning = false;
     std::uint32_t incarnation = 0;  // No other region has told of a higher one of this node.
   };
-  struct Gateway {
-    Instant heard_at;
-    bool can_be_asked = false;
-  };
   struct Goal {
     std::uint64_t id = 0;  // The request that is open has this one.
     Instant ask_at{};
@@ -76,7 +68,7 @@ class LoadingCheck {
 
   void Restart(Moment now);
   void Step(Moment now);
-  void Ask(Moment now, RegionId region, Goal& goal);
+  void Ask(Moment now, RegionId region, const Goal& goal);
   void Take(Moment now, Goal& goal, const std::vector<crdt::PartitionSeen>& partitions);
   std::uint64_t CountMissing(const Dots& wanted) const;
   void StepOfReturn(Moment now, std::uint64_t missing_before);
@@ -92,7 +84,7 @@ class LoadingCheck {
   Turn& turn_;
   std::uint64_t last_id_;
   std::map<ProcessId, Asker> askers_;
-  std::map<ProcessId, Gateway> gateways_;
+  std::map<ProcessId, Instant> heard_at_;  // These are the gateways of other regions.
   std::map<RegionId, Goal> goals_;
   Epoch epoch_;  // The goals are for the placements of this one.
   Instant began_{};

@@ -85,7 +85,7 @@ bool Outbox::Offer(OutgoingRow row, Priority priority) {
   return true;
 }
 
-void Outbox::OfferPage(RegionFillRows page, Priority priority, bool may_split) {
+void Outbox::OfferPage(RegionFillRows page, Priority priority) {
   Line& line = lines_[kLineOf[static_cast<std::size_t>(priority)]];
   const bool waits = std::ranges::any_of(line.pages, [&](const Page& one) {
     return one.message.answer.id == page.answer.id && one.message.to == page.to &&
@@ -94,7 +94,7 @@ void Outbox::OfferPage(RegionFillRows page, Priority priority, bool may_split) {
   if (waits || line.page_bytes >= options_.page_bytes_max) return;
   const std::size_t bytes = page.answer.rest.size();
   line.page_bytes += bytes;
-  line.pages.push_back({std::move(page), now_, may_split, bytes});
+  line.pages.push_back({std::move(page), now_, bytes});
 }
 
 bool Outbox::HasPageOlderThan(Instant instant) const {
@@ -223,7 +223,7 @@ Outbox::Parcel Outbox::SendPage(Line& line, std::size_t room) {
   Page& page = line.pages.front();
   const std::size_t most =
       std::clamp(room, kParcelBytesMin, std::max(kParcelBytesMin, options_.batch_bytes));
-  if (page.packed.empty() && page.may_split && page.bytes > most) {
+  if (page.packed.empty() && page.bytes > most) {
     page.packed = Pack(page.message);
     page.fragments_id = boot_id_ - ++split_pages_;  // LargeMessages counts upwards.
   }

@@ -82,9 +82,9 @@ class Outbox {
   // False, and it is not queued, when its class is full or the partition rests.
   bool Offer(OutgoingRow row, Priority priority = Priority::kLive);
 
-  // Queues a page, unless it waits already or its class is full. `may_split` lets it travel in
+  // Queues a page, unless it waits already or its class is full. It travels in
   // fragments where the link has little room.
-  void OfferPage(RegionFillRows page, Priority priority, bool may_split);
+  void OfferPage(RegionFillRows page, Priority priority);
   bool HasPageOlderThan(Instant instant) const;
   void SetPageRate(std::uint64_t bytes_per_second) { page_rate_ = bytes_per_second; }
 
@@ -147,7 +147,6 @@ class Outbox {
   struct Page {
     RegionFillRows message;
     Instant since;
-    bool may_split = false;
     std::size_t bytes = 0;
     std::uint64_t fragments_id = 0;
     Bytes packed = {};       // the whole message, if it travels in fragments

@@ -100,7 +100,7 @@ void RemoteRegion::SendRows(Moment now, const LinkGauge* links) {
 
 void RemoteRegion::OfferPage(RegionFillRows page) {
   if (is_paused_) return;
-  outbox_.OfferPage(std::move(page), from_log_, ring_.Supports(Capability::kPageStreams));
+  outbox_.OfferPage(std::move(page), from_log_);
 }
 
 void RemoteRegion::SendToAll(const WanMessage& message) {
@@ -332,7 +332,7 @@ void RemoteRegion::LookForMissing(Moment now) {
 bool RemoteRegion::Read(Moment now, Priority priority) {
   look_ = false;
   local::LogRead read{last_read_id_ + 1, {}};
-  const bool has_pages = priority != Priority::kLive && ring_.Supports(Capability::kPageStreams);
+  const bool has_pages = priority != Priority::kLive;
   std::optional<NodeId> from;
   const auto& keys = view_.partitions();
   const auto first = std::ranges::upper_bound(keys, look_after_) - keys.begin();

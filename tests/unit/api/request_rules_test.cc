@@ -43,7 +43,7 @@ TEST_F(RequestRulesTest, KeysAndValuesHaveLimits) {
   put.key += 'k';
   EXPECT_EQ(StatusOfObjection(), Status::kTooLarge);
   put.key.clear();
-  EXPECT_EQ(StatusOfObjection(), Status::kBadRequest);
+  EXPECT_EQ(StatusOfObjection(), Status::kOk) << "Redis has an empty key";
 }
 
 TEST_F(RequestRulesTest, AListGoesOnWhereOneOfItsKindAndDirectionEnded) {

@@ -15,13 +15,7 @@ void ExpectFirstFormat(Format first, std::initializer_list<Capability> capabilit
 
 TEST(CapabilityTest, ReleasedCapabilitiesKeepTheirFormats) {
   using enum Capability;
-  ExpectFirstFormat(3, {kSequencers, kShortFallbackLists, kLeftOutNodes, kChosenIds});
-  ExpectFirstFormat(4, {kOneRoundWrites, kSlotBarriers, kReceipts, kBundles, kStarvationNotices,
-                        kStartingRefusals, kLeavingDiskChecks, kBlobFiles, kHyperLogLogs, kHomes,
-                        kQuietFormatGossip});
-  ExpectFirstFormat(5, {kPageStreams, kLinkSettings, kHealthNotices, kAddressedRows, kEviction,
-                        kNumberedBroadcasts, kLargeCommands, kPagedValues, kRenewedWaits,
-                        kStepGroups, kNearestReads});
+  ExpectFirstFormat(3, {kShortFallbackLists, kChosenIds});
 }
 
 TEST(CapabilityTest, ReleasedFormatsKeepTheirRevisionsAndProtocols) {

@@ -33,7 +33,6 @@ TEST(CommandLimitsTest, ARefusalIsMarkedOnceAndNamesOnlyWhatWouldHelp) {
   EXPECT_FALSE(IsOverLimit("ERR syntax error"));
   EXPECT_EQ(OverLimit(kLargestLimits.Exceeded("too much")), "too much (over a limit)");
   EXPECT_THAT(CommandLimits().Exceeded(""), HasSubstr("--memory"));
-  EXPECT_THAT(CommandLimits{.awaits_upgrade = true}.Exceeded(""), HasSubstr("upgrade finalize"));
   EXPECT_THAT(ValueTooLarge(9, 8), HasSubstr("limits.value_bytes"));
   EXPECT_THAT(KeyTooLarge(1 << 20, kLargestKeyBytes), testing::Not(HasSubstr("raise")));
 }

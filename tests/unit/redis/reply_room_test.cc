@@ -124,22 +124,5 @@ TEST_F(ReplyRoomTest, WordsThatWaitForTheirSlotStopTheReading) {
   EXPECT_LE(taken, MemoryShare().ahead_bytes / kLarge + 1);
 }
 
-TEST_F(ReplyRoomTest, AStepThatAnOlderSequencerCannotReadIsSentAgainWithoutItsRoom) {
-  const auto room_of = [](const Conversation::Request& request) {
-    const auto command = std::get<api::KeyCommand>(
-        *api::DecodeCommand(api::EncodeCommand(request.exchange->command)));
-    return api::DecodeSlotProgram(api::WriteIn<api::Transact>(command)->program).value().room;
-  };
-  conversation->Receive(node.now(), "INCR n\r\n");
-  const Conversation::Request first = conversation->TakeRequests().at(0);
-  EXPECT_NE(room_of(first), 0U);
-  conversation->OnAnswer(node.now(), first.call, first.place,
-                         api::EncodeAnswer({.result = ProgramResult{}}));
-  const auto again = conversation->TakeRequests();
-  EXPECT_EQ(room_of(again.at(0)), 0U);
-  Answer(again);
-  EXPECT_EQ(conversation->TakeReplies(), Number(1));
-}
-
 }  // namespace
 }  // namespace meridian::redis

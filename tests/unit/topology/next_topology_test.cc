@@ -54,13 +54,6 @@ TEST_F(NextTopologyTest, AnOrderSetsAndClearsThem) {
   EXPECT_EQ(Encode(Planned(WriteTopology(wanted_)).next), Encode(wanted_));
 }
 
-TEST_F(NextTopologyTest, TheUndrainOrderOfThePreviousReleaseIsToldFromASilentFile) {
-  present_.regions[1].state = RegionState::kDrained;
-  const std::string silent = WriteOperatorFile(wanted_);
-  EXPECT_EQ(UndrainedByOldOrder(present_, silent), std::nullopt);
-  EXPECT_EQ(UndrainedByOldOrder(present_, silent.substr(silent.find("system:"))), test::kEu);
-}
-
 TEST_F(NextTopologyTest, ANewRegionWithALowerIdDoesNotBecomeTheOneThatDecides) {
   present_.regions.erase(present_.regions.begin());
   present_.placements = {{{1}, "everywhere", {{test::kEu, 3}}}};

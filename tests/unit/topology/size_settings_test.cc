@@ -20,11 +20,9 @@ TEST(SizeSettingsTest, ConcurrentValuesOfAllRegionsMustFitIntoARow) {
               testing::EndsWith("limits.value_bytes to 8388608"));
 }
 
-TEST(SizeSettingsTest, OnlyLargeValuesNeedABudgetAndFormat5) {
+TEST(SizeSettingsTest, OnlyLargeValuesNeedABudget) {
   EXPECT_EQ(NoteOnBudget({.value_bytes = 4 << 20}), "");
   EXPECT_THAT(NoteOnBudget({.value_bytes = 16 << 20}), testing::HasSubstr("--memory 640M"));
-  EXPECT_FALSE(HasLargeSizes({.value_bytes = 4 << 20}));
-  EXPECT_TRUE(HasLargeSizes({.key_bytes = 1025}));
 }
 
 }  // namespace

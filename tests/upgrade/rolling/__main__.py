@@ -1,14 +1,15 @@
 """Upgrades three regions from an earlier release to this one under load, and checks the result.
 
-It installs what is missing, builds the earlier release from git once, and builds this one. From 0.3
-and later it then replaces the processes one by one, and takes a gateway and a whole region back and
-forward again. From format 4 on, a home with two standbys is under load too, and moves between the
-releases. In format 5 a cache is, and there are large keys and values. The topology file is never
-edited. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
-started anew, after which the old servers must be refused. No request may fail for a client that
-tries the next node, and every region must hold every acknowledged write.
-From 0.5, regions and nodes of each release then lose their disks, and are filled by the other.
-Last, the earlier release's clients must pass its whole conformance suite against the new servers.
+It installs what is missing, builds the earlier release from git once, and builds this one. From 0.5
+it then replaces the processes one by one, and takes a gateway and a whole region back and forward
+again. A home with two standbys is under load too, and moves between the releases. So is a cache,
+and there are large keys and values. The topology file is never edited. No request may fail for a
+client that tries the next node, and every region must hold every acknowledged write. Regions and
+nodes of each release then lose their disks, and are filled by the other. Last, the clients of 0.5
+must pass its whole conformance suite against the new servers.
+
+From an older release or format, a single new node or gateway must give up. The whole system is then
+stopped and started anew, after which the old servers must be refused.
 
 It listens on ports 18100 to 18339 of 127.0.0.1 and on free ones from 20000, as root in a network
 namespace of its own. MERIDIAN_JOBS limits the number of compilers. After a failure, logs, disks and
@@ -57,8 +58,10 @@ def parse_arguments() -> argparse.Namespace:
         parser.error("--plaintext, --plant-loss and --unfinalized concern the rollout")
     if arguments.unfinalized and releases.RELEASES[arguments.release].format < 4:
         parser.error("--unfinalized needs release 0.4 or later")
-    if arguments.only == "fills" and arguments.release != releases.PREVIOUS:
-        parser.error(f"--only fills needs release {releases.PREVIOUS}")
+    if arguments.release != releases.PREVIOUS:
+        if arguments.only not in (None, "rollout"):
+            parser.error(f"--only {arguments.only} needs release {releases.PREVIOUS}")
+        arguments.only = "rollout"
     return arguments
 
 
@@ -82,7 +85,7 @@ def main() -> int:
             first_format = release.format - 1 if arguments.unfinalized else release.format
             Rollout(folder, release, first_format, source, old, new).run(not arguments.plaintext,
                                                                          arguments.plant_loss)
-        if arguments.only in (None, "fills") and arguments.release == releases.PREVIOUS:
+        if arguments.only in (None, "fills"):
             Fills(folder / "fills", old, new).run()
         if arguments.only in (None, "conformance"):
             for line in conformance.run(source, old, new, folder / "logs"):

@@ -24,7 +24,7 @@ RELEASES = {one.name: one for one in (Release("0.2", "8fd20b4", 2), Release("0.3
                                       Release("0.4", "94637dd", 4), Release("0.5", "92dda91c", 5))}
 PREVIOUS = "0.5"
 # A system of an older format takes this one when it is opened.
-OLDEST_RUN_FORMAT = 3
+OLDEST_RUN_FORMAT = 5
 NEWEST_FORMAT = 6
 # Scripts finalize an upgrade with these arguments of `meridian`.
 FINALIZE = ("upgrade", "finalize", "--yes")

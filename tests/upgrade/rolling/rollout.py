@@ -15,6 +15,7 @@ from .releases import (
     FINALIZE,
     NEWEST_FORMAT,
     OLDEST_RUN_FORMAT,
+    PREVIOUS,
     SETTINGS,
     Release,
     held_to_protocol,
@@ -40,7 +41,7 @@ REPLICATION_SECONDS = 60
 COMPLAINTS_SHOWN = 10
 # A release of an older format logs these when it meets a finalized disk or system.
 DISK_REFUSALS = (f"format version {NEWEST_FORMAT} is newer", f"has format {NEWEST_FORMAT}, and")
-FORMAT_2_REFUSAL = "stop all processes of the system"
+OLD_FORMAT_REFUSAL = "stop all processes of the system"
 GATEWAY_REFUSAL = "does not speak this version of the protocol"
 
 
@@ -88,7 +89,8 @@ class Rollout:
                 self._plant_loss()
             self._check_ledger()
             require(not self._load.failures(), "requests failed")
-            self._check_old_clients()
+            if self._release.name == PREVIOUS:
+                self._check_old_clients()
             require((self.system.folder / "topology.yaml").read_text() == self._topology(),
                     "the topology file was edited")
             self.system.stop(*self.system.processes)
@@ -150,8 +152,10 @@ class Rollout:
         self.system.start(self._new, self.system.processes)
         for name in self.system.processes:
             wait_until(lambda: self._formats(name)[0] == OLDEST_RUN_FORMAT,
-                       f"{name} to take format 3")
-        report("the stopped system has started in format 3")
+                       f"{name} to take format {OLDEST_RUN_FORMAT}")
+        if self._has_home:
+            homes.await_standbys(self.system, self._new, HOME)
+        report(f"the stopped system has started in format {OLDEST_RUN_FORMAT}")
         with self._load:
             self._finalize()
             self._refuse_old_processes()
@@ -165,11 +169,11 @@ class Rollout:
         logged = self._launch(self._new, name)
         status = self.system.await_exit(name)
         said = self.system.log(name)[logged:].strip()
-        require(status == 2 and FORMAT_2_REFUSAL in said,
-                f"{name} should give up beside format 2, but exited with {status}: {said}")
+        require(status == 2 and OLD_FORMAT_REFUSAL in said,
+                f"{name} should give up beside an old format, but exited with {status}: {said}")
         self._start(self._old, name)
         self._require_format(self._format)
-        report(f"a new {name} gives up beside format 2", said.splitlines()[-2:])
+        report(f"a new {name} gives up beside format {self._format}", said.splitlines()[-2:])
 
     def _replace(self, binaries: Path, *names: str) -> None:
         """Restarts each process as an operator would, and lets the load use it."""
@@ -238,8 +242,9 @@ class Rollout:
 
     def _finalize(self) -> None:
         self._require_state("ready", exit_status=0)
-        self._require_format(max(self._format, OLDEST_RUN_FORMAT))
-        self.system.meridian(self._old, "backup", "backup")
+        self._require_format(OLDEST_RUN_FORMAT)
+        if self._release.name == PREVIOUS:
+            self.system.meridian(self._old, "backup", "backup")
         self.system.meridian(self._new, *FINALIZE)
         self._require_state("finalized", exit_status=0)
         self._require_format(NEWEST_FORMAT)

@@ -51,7 +51,7 @@ class PartitionBackupTest : public testing::Test {
   Result<BackedUp> Try(PartitionBackup::FetchPage fetch = nullptr) {
     if (!fetch) fetch = std::bind_front(&PartitionBackupTest::PageAfter, this);
     PartitionBackup backup(folder_, ++number_, saved_);
-    Result<BackedUp> result = backup.From({"node", fetch, [] { return true; }}, seen_);
+    Result<BackedUp> result = backup.From({"node", fetch}, seen_);
     has_failed_locally_ = backup.has_failed_locally();
     return result;
   }
@@ -107,14 +107,13 @@ TEST_F(PartitionBackupTest, ARestoreGetsALargePartitionInStepsOfWholeKeys) {
   EXPECT_GT(steps_, 2);
 }
 
-TEST_F(PartitionBackupTest, ReleasedToolsCanReadAFileAtOnce) {
+TEST_F(PartitionBackupTest, AFileIsOneFrameOfZstd) {
   value_bytes_ = 1000;
   Change(2000);
   BackUp();
   const BackupFile& file = saved_.files.at(0);
   const Bytes frame = OrStop(io::ReadFile(folder_.PathOf(NameOfFile(file))));
   EXPECT_EQ(HashOf(frame), file.checksum);
-  ASSERT_EQ(ZSTD_getFrameContentSize(frame.data(), frame.size()), file.bytes);
   Bytes content(file.bytes, ' ');
   EXPECT_EQ(ZSTD_decompress(content.data(), content.size(), frame.data(), frame.size()),
             file.bytes);

@@ -177,21 +177,5 @@ TEST_F(ViewChangeTest, ALayoutFromAnotherRegionIsTakenUp) {
   EXPECT_EQ(ring.ViewOf(3).number, 2U);
 }
 
-TEST_F(ViewChangeTest, LinksAreRefusedUntilTheUpgradeIsFinalized) {
-  topology::Topology next = ViewChangeRing::WithNodes(3, 2);
-  next.links = {{{1}, {2}, 0, true}};
-  const auto apply_in = [&](Format format) {
-    ring.members.at(1).view_change->ProposeFormat(ring.now, format, false);
-    ring.Settle(1);
-    ring.Run();
-    ring.Apply(1, next, 2);
-    ring.Run();
-  };
-  apply_in(4);
-  EXPECT_THAT(ring.answers.at(1).message, HasSubstr("need format 5: upgrade all processes"));
-  apply_in(5);
-  EXPECT_EQ(ring.ViewOf(2).layout.topology.links, next.links);
-}
-
 }  // namespace
 }  // namespace meridian::local

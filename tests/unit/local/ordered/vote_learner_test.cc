@@ -28,7 +28,10 @@ class VoteLearnerTest : public ::testing::Test {
   void Tell(std::uint32_t from, OrderCall question, std::vector<SlotVote> votes) {
     question.kind = OrderCallKind::kVotes;
     question.votes = std::move(votes);
-    learner_.OnVotes(At(0), {from}, question);
+    learner_.OnVotes({from}, question);
+    if (!question.votes.empty()) return;
+    for (const auto& asked : SentOf<VoteCall>(node_.Sync()))
+      learner_.OnTold(At(0), {from}, asked.message);
   }
 
   LocalNode node_{1};
@@ -67,7 +70,8 @@ TEST(VoteLearnerOfFiveTest, WhoLostItsVotesHearsAllFourOthers) {
   ASSERT_EQ(asked.size(), 4U);
   for (const auto& [to, question, after] : asked) {
     EXPECT_FALSE(voter.MayVote(partition));
-    learner.OnVotes(At(0), {to.number}, {OrderCallKind::kVotes, question.slot, question.ballot});
+    learner.OnVotes({to.number}, {OrderCallKind::kVotes, question.slot, question.ballot});
+    learner.OnTold(At(0), {to.number}, SentOf<VoteCall>(node.Sync()).at(0).message);
   }
   EXPECT_TRUE(voter.MayVote(partition));
 }

@@ -70,7 +70,7 @@ TEST_F(DiskOwnerTest, ADiskThatNamesNobodyAndIsNotEmptyIsRefused) {
 TEST_F(DiskOwnerTest, ADiskKeepsTheFormatThatItHasLearned) {
   Turn turn(NodeOf(1), disk);
   EXPECT_EQ(ClaimDisk(turn, self), kNoFormat);
-  for (const Format format : {kOldestFormat, kOldestRunningFormat}) {
+  for (const Format format : {kOldestFormat, Format{3}}) {
     SetDiskFormat(turn, self, format);
     disk.Apply(turn.Take().writes);
     EXPECT_EQ(ClaimDisk(turn, self), format);

@@ -86,20 +86,5 @@ TEST_F(FillPassTest, ItEndsThoughTheSourceIsWrittenFasterThanItAnswers) {
   EXPECT_TRUE(stale.Seen(keys[0]).Covers(collected));
 }
 
-TEST_F(FillPassTest, ARowTooLargeForTheWayIsLeftToTheGateways) {
-  const crdt::RowUpdate large{keys[1], Written({}, {kB, 3}, Bytes(9 << 20, 'v')), {}};
-  source.replica.Apply(large);
-  CollectUpTo(3);
-  for (FillRows answer{.more = true}; answer.more; stale.Sync()) {
-    sender.OnAsk({}, FillElsewhere{{}, pass.Request(1, stale.replica.log())});
-    answer = SentOf<FilledElsewhere>(source.End()).at(0).message.answer;
-    pass.Take(stale.replica, answer);
-  }
-  EXPECT_TRUE(stale.Seen(keys[0]).Contains({kB, 2}));
-  EXPECT_FALSE(stale.Seen(keys[0]).Contains({kB, 3}));
-  stale.replica.Apply(large);
-  EXPECT_TRUE(stale.Read(keys[1]).Has({kB, 3}));
-}
-
 }  // namespace
 }  // namespace meridian::local

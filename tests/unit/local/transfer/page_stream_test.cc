@@ -9,11 +9,6 @@ namespace {
 
 class PageStreamTest : public BelowFloorFixture {
  protected:
-  Replica& WithStreams() {
-    const topology::View first = topology::FirstView(SmallTopology(), {});
-    stale.ring.Adopt(topology::ViewWithFormat(first, FirstFormatWith(Capability::kPageStreams)));
-    return stale.replica;
-  }
   FillRequest Grant() { return stream_.Grant({}, window_); }
   std::vector<FillRows> Serve(const std::vector<FillRequest>& requests) {
     for (const FillRequest& request : requests) sender.OnAsk(NodeOf(1), request, true);
@@ -35,7 +30,7 @@ class PageStreamTest : public BelowFloorFixture {
 
   std::uint64_t last_id_ = 0;
   FillWindow window_;
-  PageStream stream_{WithStreams(), key, last_id_};
+  PageStream stream_{stale.replica, key, last_id_};
 };
 
 TEST_F(PageStreamTest, RequestsAndPagesMayOvertakeEachOtherAndComeTwice) {
@@ -67,12 +62,6 @@ TEST_F(PageStreamTest, APageThatWouldLeaveAGapIsNotTaken) {
   Deliver(Serve({stream_.Repeat({})}).at(0));
   EXPECT_EQ(stream_.pass().after(), crdt::StorageKey(keys[1]));
   ExpectToFinish();
-}
-
-TEST_F(PageStreamTest, BeforeFormat5OneRequestIsOutAndSaysNothingNew) {
-  PageStream old(source.replica, key, last_id_);
-  EXPECT_TRUE(old.Grant({}, window_).stream.empty());
-  EXPECT_FALSE(old.WantsCredit(100));
 }
 
 }  // namespace

@@ -48,8 +48,9 @@ class PartitionReceiverTest : public testing::Test {
     Holder& holder = ask.to.number == 2 ? two_ : three_;
     if (holder.silent) return {};
     holder.source.OnAsk(node_.ring.self(), ask.message, holder.sound);
-    const auto rows = SentOf<FillRows>(holder.node.End());
-    receiver_.OnRows(At(now_), {ask.to.number}, rows.at(0).message);
+    while (holder.source.NextDeadline() != kNever) holder.source.Tick(At(now_));
+    for (const auto& rows : SentOf<FillRows>(holder.node.End()))
+      receiver_.OnRows(At(now_), {ask.to.number}, rows.message);
     return SentOf<FillRequest>(node_.End());
   }
   // Answers until nothing more is asked; how many asks there were.
@@ -221,7 +222,7 @@ TEST_F(PartitionReceiverTest, WhatArrivesLateBehindAPageStaysOut) {
   if (asks.at(0).to.number == 3) asks = TickAt(3100);
   asks = Answer(asks.at(0));
   ASSERT_FALSE(asks.empty());
-  ASSERT_FALSE(asks[0].message.after.empty()) << "in the midst of it";
+  ASSERT_FALSE(Filled()) << "in the midst of it";
   crdt::RowKey passed = *std::ranges::min_element(
       keys_, {}, [](const crdt::RowKey& key) { return crdt::StorageKey(key); });
   node_.replica.Apply({passed, Written({}, {kB, 1}, "deleted since"), {}});
@@ -240,12 +241,13 @@ TEST_F(PartitionReceiverTest, TheRateIsKept) {
   receiver.Tick(At(0));
   auto asks = SentOf<FillRequest>(node_.End());
   two_.source.OnAsk(node_.ring.self(), asks.at(0).message, true);
+  two_.source.Tick(At(0));
   receiver.OnRows(At(0), {2}, SentOf<FillRows>(two_.node.End()).at(0).message);
   EXPECT_TRUE(SentOf<FillRequest>(node_.End()).empty()) << "a second's worth came";
   receiver.Tick(At(500));
   EXPECT_TRUE(SentOf<FillRequest>(node_.End()).empty());
   receiver.Tick(At(1500));
-  EXPECT_EQ(SentOf<FillRequest>(node_.End()).size(), 1U);
+  EXPECT_FALSE(SentOf<FillRequest>(node_.End()).empty());
 }
 
 TEST_F(PartitionReceiverTest, NotAllPartitionsAreAskedForAtOnce) {
@@ -318,8 +320,6 @@ TEST_F(PartitionReceiverTest, SourcesAreAskedGentlySideBySideAndEachOnce) {
 class StreamingReceiverTest : public PartitionReceiverTest {
  protected:
   StreamingReceiverTest() {
-    const topology::View first = topology::FirstView(SmallTopology(), {});
-    node_.ring.Adopt(topology::ViewWithFormat(first, FirstFormatWith(Capability::kPageStreams)));
     Give(two_, 1, 60);
     receiver_.Add(At(0), key_, {{2}}, 1);
   }

@@ -24,16 +24,16 @@ TEST_F(FormatSurveyTest, OnlyAnswersOfThisRoundCount) {
   survey_.OnAnswer(earlier);
   survey_.OnAnswer(AnswerOf(2));
   EXPECT_EQ(survey_.Obstacles(), "not reached: r1-3");
-  EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
+  EXPECT_FALSE(survey_.FoundNoRetiredFormat(FormatSurvey::Enough::kAllNodes));
   survey_.OnAnswer(AnswerOf(3));
   EXPECT_EQ(survey_.Obstacles(), "");
-  EXPECT_TRUE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
+  EXPECT_TRUE(survey_.FoundNoRetiredFormat(FormatSurvey::Enough::kAllNodes));
 }
 
 TEST_F(FormatSurveyTest, AMinorityOfARegionMayBeSilent) {
-  EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kMostNodes));
+  EXPECT_FALSE(survey_.FoundNoRetiredFormat(FormatSurvey::Enough::kMostNodes));
   survey_.OnAnswer(AnswerOf(2));
-  EXPECT_TRUE(survey_.FoundNoFormat2(FormatSurvey::Enough::kMostNodes));
+  EXPECT_TRUE(survey_.FoundNoRetiredFormat(FormatSurvey::Enough::kMostNodes));
 }
 
 TEST_F(FormatSurveyTest, OneProcessOfFormat2IsEnoughToHoldAll) {
@@ -42,7 +42,7 @@ TEST_F(FormatSurveyTest, OneProcessOfFormat2IsEnoughToHoldAll) {
   survey_.OnAnswer(existing);
   survey_.OnAnswer(AnswerOf(2));
   EXPECT_EQ(survey_.Obstacles(), "");
-  EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
+  EXPECT_FALSE(survey_.FoundNoRetiredFormat(FormatSurvey::Enough::kAllNodes));
 }
 
 TEST_F(FormatSurveyTest, OneOldDiskShowsThatTheSystemIsNotNew) {
@@ -51,7 +51,7 @@ TEST_F(FormatSurveyTest, OneOldDiskShowsThatTheSystemIsNotNew) {
   FormatCall existing = AnswerOf(3);
   existing.known = FormatCall::kHasOldDisk;
   survey_.OnAnswer(existing);
-  EXPECT_TRUE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
+  EXPECT_TRUE(survey_.FoundNoRetiredFormat(FormatSurvey::Enough::kAllNodes));
   EXPECT_FALSE(survey_.FoundNewSystem());
 }
 

@@ -15,11 +15,11 @@ TEST(RegionReadinessTest, ARegionIsReadyOnceItHoldsWhatTheOthersHeld) {
   const topology::Ring ring(ThreeRegions(3), Node(1));
   RegionReadiness readiness;
   EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("no gateway"));
-  readiness.OnReturn({false, 12});
+  readiness.OnStanding(At(0s), {}, {.returned = {false, 12}});
   EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("lacks at least 12 mutations"));
-  readiness.OnReturn({true, 0});
+  readiness.OnStanding(At(0s), {}, {.returned = {true, 0}});
   EXPECT_EQ(readiness.Answer(At(0s), ring, 0).status, Status::kOk);
-  readiness.OnReturn({false, 3});
+  readiness.OnStanding(At(0s), {}, {.returned = {false, 3}});
   EXPECT_EQ(readiness.Answer(At(0s), ring, 0).status, Status::kOk) << "only its gateway is new";
   EXPECT_THAT(readiness.Answer(At(0s), ring, 1).message, HasSubstr("lack a quorum"));
 }
@@ -29,7 +29,7 @@ TEST(RegionReadinessTest, AReadyRegionSaysWhatIsAmiss) {
   topology.partition_bits = 6;
   const topology::Ring ring(topology, Node(1));
   RegionReadiness readiness;
-  readiness.OnReturn({true, 0});
+  readiness.OnStanding(At(0s), {}, {.returned = {true, 0}});
   EXPECT_THAT(
       readiness.Answer(At(0s), ring, 2, std::nullopt, 1).values,
       testing::ElementsAre(R"({"status":"ready","isolated":true,)"
@@ -46,7 +46,7 @@ TEST(RegionReadinessTest, ADrainedRegionSendsItsClientsAway) {
   topology::Topology topology = ThreeRegions(3);
   topology.regions[0].state = topology::RegionState::kDrained;
   RegionReadiness readiness;
-  readiness.OnReturn({true, 0});
+  readiness.OnStanding(At(0s), {}, {.returned = {true, 0}});
   EXPECT_THAT(readiness.Answer(At(0s), topology::Ring(topology, Node(1)), 0).message,
               HasSubstr("drained"));
 }

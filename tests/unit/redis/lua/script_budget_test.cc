@@ -44,13 +44,6 @@ TEST_F(ScriptBudgetTest, TheServersOwnWorkStopsNoScript) {
   EXPECT_EQ(commands_, 100'000);
 }
 
-TEST_F(ScriptBudgetTest, WhatEndsInTheTimeOfRelease03RunsWhateverItsSteps) {
-  budget_ = {.steps = ScriptBudget::kStepsMax, .lua_time = milliseconds(200)};
-  EXPECT_TRUE(Ends("for i = 1, 1000 do end"));
-  budget_.lua_time += microseconds(1);
-  EXPECT_FALSE(Ends("for i = 1, 1000 do end"));
-}
-
 // The clock stands still, and two million steps are left.
 TEST_F(ScriptBudgetTest, EveryKindOfEndlessLoopIsStoppedByItsCount) {
   const std::vector<std::pair<Bytes, int>> commands_at_most = {

@@ -30,7 +30,6 @@ struct CountedPages final : PageStore {
     abandoned.emplace_back(page, height);
   }
   void ReportDamage() override { has_missed = true; }
-  bool PagesLargeEntries() const override { return true; }
   bool Afford(std::size_t) override { return true; }
 
   std::map<std::uint64_t, Bytes> pages;

@@ -452,8 +452,8 @@ TEST_F(OutboxPiecesTest, QuestionsAboutOthersAreIgnored) {
 
 TEST_F(OutboxTest, APageWaitsOnceAndLetsLiveRowsPassBetweenItsFragments) {
   const RegionFillRows page{{1}, {2}, {7, kPartition, Bytes(40'000, 'p')}};
-  outbox.OfferPage(page, Priority::kCatchUp, true);
-  outbox.OfferPage(page, Priority::kCatchUp, true);
+  outbox.OfferPage(page, Priority::kCatchUp);
+  outbox.OfferPage(page, Priority::kCatchUp);
   EXPECT_EQ(outbox.waiting_bytes(Priority::kCatchUp), 40'000U);
   Bytes joined = std::get<Fragment>(outbox.Next(Time(1s), 1).value().message).bytes;
   Offer(1);
@@ -464,11 +464,11 @@ TEST_F(OutboxTest, APageWaitsOnceAndLetsLiveRowsPassBetweenItsFragments) {
 }
 
 TEST_F(OutboxTest, PagesKeepTheirRateAndGoWithTheirPlacement) {
-  outbox.SetPageRate(40'000);
+  outbox.SetPageRate(16'000);
   for (std::uint64_t id = 1; id <= 3; ++id) {
-    outbox.OfferPage({{1}, {2}, {id, kPartition, Bytes(40'000, 'p')}}, Priority::kBootstrap, false);
+    outbox.OfferPage({{1}, {2}, {id, kPartition, Bytes(16'000, 'p')}}, Priority::kBootstrap);
   }
-  EXPECT_EQ(outbox.Next(Time(1s), 1).value().bytes, 40'000U);
+  EXPECT_EQ(outbox.Next(Time(1s)).value().bytes, 16'000U);
   EXPECT_FALSE(outbox.Next(Time(1900ms)));
   EXPECT_TRUE(outbox.Next(Time(2s)));
   outbox.Withdraw(kPartition.placement);
