@@ -39,7 +39,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       handoff_(ring_, turn_, replica_, hints_, liveness_, options_.handoff),
       audit_(ring_, turn_, replica_, options_.audit),
       sender_(ring_, turn_, replica_, options_.receiver.bytes_per_answer),
-      receiver_(ring_, turn_, replica_, options_.receiver, intake_),
+      receiver_(replica_, pages_, options_.receiver),
       bootstrap_(ring_, turn_, replica_, receiver_, ordering_.learner(), options_.filling),
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
@@ -184,10 +184,11 @@ void RingNode::Begin(Moment now) {
   broadcasts_.Start(replica_.actor());
   catch_up_.Start(now);
   audit_.Start(now);
+  pages_.Start(replica_.actor());
+  refill_.Start();
   bootstrap_.Start(local::FirstIdOf(replica_.actor()));
   partition_handoff_.FollowView(now);
   bootstrap_.Follow(now);
-  refill_.Start(replica_.actor());
   stable_cut_.Start(now);
   lines_.Start(now);
   ordering_.learner().Follow(now);

@@ -177,12 +177,13 @@ class RingNode final : public Machine {
   local::Audit audit_;
   local::CopyTeller copy_teller_{ring_, turn_, replica_, audit_.peer()};
   local::PartitionSender sender_;
-  const local::PageIntake intake_{options_.parked_messages_bytes_max,
-                                  [this] { return options_.IsStalled(); }};
+  local::PageScheduler pages_{turn_, replica_, {options_.parked_messages_bytes_max, [this] {
+                                                  return options_.IsStalled();
+                                                }}};
   local::PartitionReceiver receiver_;
   local::PartitionBootstrap bootstrap_;
   local::PartitionHandoff partition_handoff_;
-  local::PartitionRefill refill_{turn_, replica_, intake_};
+  local::PartitionRefill refill_{turn_, replica_, pages_};
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
   local::Clearance clearance_{turn_, replica_, hints_, partition_handoff_};
   local::StableCut stable_cut_{
@@ -212,41 +213,24 @@ class RingNode final : public Machine {
   RegionReadiness region_readiness_;
   local::AdminLog admin_log_;
   // Each event goes through them in this order: what is held here, then who serves from it.
-  const std::vector<local::Part*> parts_{&disk_check_,
-                                         &partition_handoff_,
-                                         &receiver_,
-                                         &sender_,
-                                         &bootstrap_,
-                                         &catch_up_,
-                                         &detector_,
-                                         &coordinator_,
-                                         &ordering_,
-                                         &clients_,
-                                         &handoff_,
-                                         &audit_,
-                                         &view_change_,
-                                         &meter_,
-                                         &trimmer_,
-                                         &stable_cut_,
-                                         &loser_sweeper_,
-                                         &broadcasts_,
-                                         &refill_,
-                                         &budget_,
-                                         &lines_,
-                                         &type_sweeper_,
-                                         &timer_sweeper_,
-                                         &marked_counters_,
-                                         &replica_.summaries(),
-                                         &replica_.keys(),
-                                         &journal_,
-                                         &backups_,
-                                         &replica_.verifier(),
-                                         &upgrade_,
-                                         &loading_,
-                                         &dead_nodes_,
-                                         &clearance_,
-                                         &admin_log_,
-                                         &replica_.minter().incarnations()};
+  const std::vector<local::Part*> parts_{&disk_check_,      &partition_handoff_,
+                                         &pages_,           &receiver_,
+                                         &sender_,          &bootstrap_,
+                                         &catch_up_,        &detector_,
+                                         &coordinator_,     &ordering_,
+                                         &clients_,         &handoff_,
+                                         &audit_,           &view_change_,
+                                         &meter_,           &trimmer_,
+                                         &stable_cut_,      &loser_sweeper_,
+                                         &broadcasts_,      &refill_,
+                                         &budget_,          &lines_,
+                                         &type_sweeper_,    &timer_sweeper_,
+                                         &marked_counters_, &replica_.summaries(),
+                                         &replica_.keys(),  &journal_,
+                                         &backups_,         &replica_.verifier(),
+                                         &upgrade_,         &loading_,
+                                         &dead_nodes_,      &clearance_,
+                                         &admin_log_,       &replica_.minter().incarnations()};
   Log& log_;
   Moment now_;            // of the latest event
   bool is_open_ = false;  // The disk is not touched before.

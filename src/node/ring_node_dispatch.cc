@@ -209,12 +209,12 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
 
 // Rows without an id come from a node that hands its partition on, and no pages went before them.
 void RingNode::OnFillRows(Moment now, ProcessId from, local::FillRows rows) {
-  if (local::IsRefillId(rows.id)) {
-    refill_.OnRows(now, from, from, rows);
+  if (rows.id != 0) {
+    pages_.OnRows(now, from, from, rows);
     return;
   }
-  if (rows.id == 0) refill_.OnTrimmed(now, from, {0, {{rows.key, rows.trimmed}}, from});
-  receiver_.OnRows(now, {from.number}, std::move(rows));
+  refill_.OnTrimmed(now, from, {0, {{rows.key, rows.trimmed}}, from});
+  receiver_.OnHandedOn(now, std::move(rows));
 }
 
 // Of what everybody holds, and of what is gone from logs since.
@@ -224,7 +224,7 @@ auto RingNode::ForCollection(Moment now, ProcessId from) {
       [=, this](const local::CutAnswer& m) { stable_cut_.OnAnswer(now, from, m); },
       [=, this](const local::Trimmed& m) { refill_.OnTrimmed(now, from, m); },
       [=, this](const local::FillElsewhere& m) { sender_.OnAsk(from, m); },
-      [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, from, m.peer, m.answer); },
+      [=, this](local::FilledElsewhere& m) { pages_.OnRows(now, from, m.peer, m.answer); },
       [=, this](const local::CaughtUp& m) { budget_.OnCaughtUp(now, m); },
       [=, this](const local::ClearedNodes& m) { clearance_.OnCleared(from, m); },
       [=, this](const local::LineCall& m) { lines_.OnCall(now, m); },

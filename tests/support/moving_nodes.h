@@ -23,7 +23,7 @@ struct MovingNodes {
     explicit Member(std::uint32_t number)
         : node(number, {}, SmallTopology(3)),
           source(node.ring, node.turn, node.replica, 16 << 10),
-          receiver(node.ring, node.turn, node.replica, {}),
+          receiver(node.replica, pages, {}),
           filling(node.ring, node.turn, node.replica, receiver, learner, {}),
           partition_handoff(node.ring, node.turn, node.replica, {}) {
       filling.Start(FirstIdOf(node.replica.actor()));
@@ -34,6 +34,7 @@ struct MovingNodes {
     PartitionVoter voter{node.ring, node.turn, node.replica, slot_voter};
     VoteLearner learner{node.ring, node.turn, node.replica, slot_voter, voter};
     PartitionSender source;
+    PageScheduler pages{node.turn, node.replica};
     PartitionReceiver receiver;
     PartitionBootstrap filling;
     PartitionHandoff partition_handoff;
@@ -84,7 +85,10 @@ struct MovingNodes {
       to.source.OnAsk(letter.from, *ask, !to.node.replica.log().IsIncomplete(ask->key));
       to.source.Tick(now);
     }
-    if (auto* rows = std::get_if<FillRows>(&message)) to.receiver.OnRows(now, from, *rows);
+    if (auto* rows = std::get_if<FillRows>(&message)) {
+      if (rows->id == 0) to.receiver.OnHandedOn(now, *rows);
+      to.pages.OnRows(now, letter.from, letter.from, *rows);
+    }
     if (auto* ask = std::get_if<RootDigestRequest>(&message))
       to.filling.OnRootDigestRequest(from, *ask, true);
     if (auto* sum = std::get_if<RootDigest>(&message)) to.filling.OnRootDigest(now, *sum);
@@ -104,6 +108,7 @@ struct MovingNodes {
     for (auto& [number, member] : members) {
       if (!member->up) continue;
       member->source.Tick(now);
+      member->pages.Tick(now);
       member->receiver.Tick(now);
       member->filling.Tick(now);
       member->partition_handoff.Tick(now);

@@ -40,7 +40,8 @@ PageStream::PageStream(Replica& replica, crdt::PartitionKey key, std::uint64_t& 
 bool PageStream::WantsCredit(std::size_t usual_pages) const {
   if (granted_.empty()) return !HasNext();
   if (number_ == 0 || is_from_log_ || pass_.has_all_pages()) return false;
-  if (pages_ == 0) return under_way() < usual_pages;
+  // An incomplete copy often lacks nothing of what a further source has.
+  if (pages_ == 0) return copy_ == Copy::kComplete && under_way() < usual_pages;
   const double share = pass_.Share(replica_.ring().topology().partition_bits);
   return under_way() < 2 * pages_of_slot_ ||
          static_cast<double>(under_way()) * share < static_cast<double>(pages_) * (1 - share);

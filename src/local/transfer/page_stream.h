@@ -12,26 +12,10 @@
 #include <map>
 #include <optional>
 
-#include <functional>
 #include "local/transfer/fill_pass.h"
 #include "local/transfer/fill_window.h"
 
 namespace meridian::local {
-
-// PartitionRefill's requests have this bit in their ids, and PartitionReceiver's have not. So both
-// can have a stream of one partition from one source.
-inline constexpr std::uint64_t kRefillIdBit = std::uint64_t{1} << 31;
-constexpr bool IsRefillId(std::uint64_t id) {
-  return (id & kRefillIdBit) != 0;
-}
-
-// What a node can take in.
-struct PageIntake {
-  bool IsOpen(const Replica& replica) const { return replica.TakesCopies() && !is_stalled(); }
-
-  std::size_t window_bytes = FillWindow::kBytesMax;
-  std::function<bool()> is_stalled = [] { return false; };  // Then pages wait.
-};
 
 class PageStream {
  public:

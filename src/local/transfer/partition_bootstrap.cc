@@ -15,7 +15,6 @@ constexpr std::size_t kTriesMost = 64;
 void PartitionBootstrap::Start(std::uint64_t first_id) {
   started_ = true;
   last_id_ = first_id;
-  receiver_.Start(first_id);
   for (const auto& [key, target] : std::exchange(targets_, {})) receiver_.Drop(key);
 }
 

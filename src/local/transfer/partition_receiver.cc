@@ -34,9 +34,8 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
     earlier_bytes_ += std::exchange(bytes_, 0);
     rows_new_ = 0;
     paces_.clear();
-    window_ = FillWindow(intake_.window_bytes);
   }
-  std::erase(asking_, key);
+  EndPasses(key);
   Job job;
   job.sound_needed = sound_needed;
   job.gently = gently;
@@ -54,31 +53,38 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
   next_tick_ = jobs_.empty() ? kNever : now.monotonic;
 }
 
+void PartitionReceiver::EndPasses(crdt::PartitionKey key) {
+  std::erase(asking_, key);
+  const auto job = jobs_.find(key);
+  if (job == jobs_.end()) return;
+  for (Source& source : job->second.sources) {
+    if (source.pass != nullptr) pages_.End(*std::exchange(source.pass, nullptr));
+  }
+}
+
+void PartitionReceiver::Drop(crdt::PartitionKey key) {
+  EndPasses(key);
+  added_ -= jobs_.erase(key);
+}
+
 std::size_t PartitionReceiver::StreamsFrom(NodeId node) const {
   return static_cast<std::size_t>(std::ranges::count_if(
       asking_, [&](crdt::PartitionKey key) { return jobs_.at(key).node() == node; }));
 }
 
-void PartitionReceiver::GrantCredit(Moment now) {
-  std::size_t under_way = 0;
-  for (const crdt::PartitionKey key : asking_) under_way += jobs_.at(key).stream().under_way();
-  for (const crdt::PartitionKey key : asking_) {
-    Job& job = jobs_.at(key);
-    for (; !job.gently && job.stream().WantsCredit(1); ++under_way) {
-      if (const Instant at = window_.NextRequestAt(under_way); at > now.monotonic) {
-        next_tick_ = std::min(next_tick_, at);
-        return;
-      }
-      turn_.Send(ring_.Process(job.node()), Pack(job.stream().Grant(now.monotonic, window_)));
-    }
-  }
+bool PartitionReceiver::UsesWindow(const PagePass& pass) const {
+  return pass.stream.under_way() != 0 && !jobs_.at(pass.key).gently;
+}
+
+Instant PartitionReceiver::NotBefore() const {
+  return std::max(not_before_ - kBurst, Instant{});
 }
 
 // Partitions in their order, so those begun are ended before others are.
 void PartitionReceiver::Pump(Moment now) {
   std::set<NodeId> rested = RestedSources(now);
   for (auto& [key, job] : jobs_) {
-    if (now.monotonic + kBurst < not_before_) break;
+    if (now.monotonic < NotBefore()) break;
     const bool has_room = job.gently
                               ? asking_.size() < options_.gentle_streams_in_all && !rested.empty()
                               : asking_.size() < options_.streams_in_all;
@@ -90,8 +96,7 @@ void PartitionReceiver::Pump(Moment now) {
   for (const auto& [node, pace] : paces_) {
     if (now.monotonic < pace.rest_until) next_tick_ = std::min(next_tick_, pace.rest_until);
   }
-  if (now.monotonic + kBurst >= not_before_) return GrantCredit(now);
-  next_tick_ = std::min(next_tick_, not_before_ - kBurst);
+  if (now.monotonic < NotBefore()) next_tick_ = std::min(next_tick_, NotBefore());
 }
 
 bool PartitionReceiver::IsSilent(Moment now, NodeId node) const {
@@ -134,13 +139,12 @@ void PartitionReceiver::Rest(Moment now, NodeId source, Duration took) {
 
 void PartitionReceiver::Ask(Moment now, crdt::PartitionKey key, Job& job) {
   Source& source = job.sources[job.at];
-  if (!source.stream) {
-    source.stream =
-        std::make_unique<PageStream>(replica_, key, last_id_, PageStream::Copy::kIncomplete);
+  if (source.pass == nullptr) {
+    source.pass = &pages_.Open(*this, key, replica_.ring().Process(source.node),
+                               PageStream::Copy::kIncomplete);
   }
-  job.waits_since = now.monotonic;
   asking_.push_back(key);
-  turn_.Send(ring_.Process(source.node), Pack(source.stream->Grant(now.monotonic, window_)));
+  pages_.Ask(now, *source.pass);
 }
 
 // The next answer waits for as long as these rows should have taken.
@@ -153,48 +157,26 @@ void PartitionReceiver::Count(Moment now, std::size_t rows, std::uint64_t bytes,
   not_before_ = std::max(not_before_, now.monotonic) + std::chrono::duration_cast<Duration>(takes);
 }
 
-void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
-  if (rows.id == 0) {
-    const std::uint64_t applied = replica_.counters().rows_applied;
-    Count(now, rows.rows.size(), ApplyAll(replica_, rows.rows), false);
-    rows_new_ += replica_.counters().rows_applied - applied;
-    return;
-  }
-  if (std::ranges::count(asking_, rows.key) == 0) return;
-  Job& job = jobs_.at(rows.key);
-  // The last answer of a pass is short, and says nothing about how quick a full one can be.
-  const bool is_full = rows.more;
-  if (job.node() != from || !job.stream().Receive(rows)) return;
-  if (job.gently && is_full) Rest(now, from, now.monotonic - job.waits_since);
-  // Other pages wait for a tick each, so that clients have their turns between them.
-  if (turn_.IsClean()) TakeNext(now);
-}
-
-std::optional<crdt::PartitionKey> PartitionReceiver::NextToTake() const {
-  const auto ready = std::ranges::find_if(
-      asking_, [&](crdt::PartitionKey key) { return jobs_.at(key).stream().IsReady(); });
-  if (ready == asking_.end() || !intake_.IsOpen(replica_)) return std::nullopt;
-  return *ready;
-}
-
-void PartitionReceiver::TakeNext(Moment now) {
-  const std::optional<crdt::PartitionKey> key = NextToTake();
-  if (!key || now.monotonic + kBurst < not_before_) return;
-  Job& job = jobs_.at(*key);
-  PageStream& stream = job.stream();
-  const bool sound = stream.next().sound;
-  const std::size_t rows = stream.next().rows.size();
-  std::uint64_t bytes = 0;
-  for (const crdt::RowUpdate& row : stream.next().rows) bytes += row.ApproximateBytes();
+void PartitionReceiver::OnHandedOn(Moment now, FillRows rows) {
   const std::uint64_t applied = replica_.counters().rows_applied;
-  if (!stream.TakeNext(now.monotonic, window_)) return;
+  Count(now, rows.rows.size(), ApplyAll(replica_, rows.rows), false);
   rows_new_ += replica_.counters().rows_applied - applied;
-  Count(now, rows, bytes, job.gently);
-  job.waits_since = now.monotonic;
-  if (stream.under_way() == 0 || stream.has_ended()) std::erase(asking_, *key);
-  if (stream.has_ended()) {
-    OnPassed(now, job.sources[job.at], sound);
-    EndIfFilled(now, jobs_.find(*key));
+}
+
+// The last answer of a pass is short, and says nothing about how quick a full one can be.
+void PartitionReceiver::OnFullPage(Moment now, const PagePass& pass) {
+  if (jobs_.at(pass.key).gently) Rest(now, {pass.source.number}, now.monotonic - pass.waits_since);
+}
+
+void PartitionReceiver::OnTaken(Moment now, PagePass& pass, const TakenPage& page) {
+  const auto job = jobs_.find(pass.key);
+  MERIDIAN_CHECK(job != jobs_.end() && &job->second.pass() == &pass);
+  rows_new_ += page.new_rows;
+  Count(now, page.rows, page.bytes, job->second.gently);
+  if (pass.stream.under_way() == 0 || pass.stream.has_ended()) std::erase(asking_, pass.key);
+  if (pass.stream.has_ended()) {
+    OnPassed(now, job->second.sources[job->second.at], page.is_sound);
+    EndIfFilled(now, job);
   }
   Pump(now);
 }
@@ -202,9 +184,9 @@ void PartitionReceiver::TakeNext(Moment now) {
 // Asked again later when it was not sound: by then it may be.
 void PartitionReceiver::OnPassed(Moment now, Source& source, bool sound) {
   source.passed = true;
-  source.sound = sound && source.stream->pass().is_whole();
+  source.sound = sound && source.pass->stream.pass().is_whole();
   source.not_before = now.monotonic + options_.pause;
-  source.stream.reset();
+  pages_.End(*std::exchange(source.pass, nullptr));
 }
 
 bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
@@ -215,6 +197,7 @@ bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
       sound >= job->second.sound_needed || std::ranges::all_of(sources, &Source::passed);
   if (!filled || job->second.is_kept_open) return false;
   filled_.push_back(job->first);
+  EndPasses(job->first);
   jobs_.erase(job);
   ++ended_;
   ended_at_ = now.monotonic;
@@ -226,30 +209,25 @@ void PartitionReceiver::FollowView(Moment now) {
   asking_.clear();
   for (auto& [key, job] : jobs_) {
     for (const Source& source : job.sources) {
-      if (source.stream) source.stream->Close();
+      if (source.pass != nullptr) source.pass->stream.Close();
     }
     next_tick_ = now.monotonic;
   }
 }
 
 void PartitionReceiver::Tick(Moment now) {
-  TakeNext(now);
   if (now.monotonic < next_tick_) return;
   std::erase_if(asking_, [&](crdt::PartitionKey key) {
     const Job& job = jobs_.at(key);
-    if (job.stream().HasNext() || now.monotonic - job.waits_since < options_.ask_timeout)
+    PagePass& pass = job.pass();
+    if (pass.stream.HasNext() || now.monotonic - pass.waits_since < options_.ask_timeout)
       return false;
-    job.stream().Close();
-    window_.OnTimeout();
+    pages_.Suspend(pass);
     silent_until_[job.node()] = now.monotonic + options_.pause;
     return true;
   });
   Pump(now);
-}
-
-Instant PartitionReceiver::NextDeadline() const {
-  return NextToTake() ? std::min(next_tick_, std::max(not_before_ - kBurst, Instant{}))
-                      : next_tick_;
+  pages_.Pump(now);
 }
 
 ReceiveProgress PartitionReceiver::Progress(Moment now) const {
@@ -261,13 +239,14 @@ ReceiveProgress PartitionReceiver::Progress(Moment now) const {
   progress.bytes = bytes_;
   progress.elapsed = (jobs_.empty() ? ended_at_ : now.monotonic) - began_;
   if (jobs_.empty()) return progress;
+  const auto partition_bits = replica_.ring().topology().partition_bits;
   double done = static_cast<double>(ended_);
   for (const auto& [key, job] : jobs_) {
     double share = 0;
     for (const Source& source : job.sources) {
       if (source.passed) share = 1;
-      if (source.stream)
-        share = std::max(share, source.stream->pass().Share(ring_.topology().partition_bits));
+      if (source.pass != nullptr)
+        share = std::max(share, source.pass->stream.pass().Share(partition_bits));
     }
     done += share;
   }

@@ -9,7 +9,7 @@
 // (A source that is being filled itself is not sound: it may lack what was lost, so it counts only
 // when no better one is left.) Sources that are silent or not sound are asked again after a pause.
 //
-// Each source has a stream (page_stream.h). The oldest ones get what credit the window allows.
+// It opens a pass for each source, and page_scheduler.h runs those.
 //
 // The progress is kept in memory: after a restart the caller, partition_bootstrap, adds the
 // partitions again, and rows that are here already are not sent again.
@@ -21,12 +21,11 @@
 #include <set>
 #include <vector>
 
-#include <memory>
 #include "local/messages/fill_messages.h"
 #include "local/part.h"
 #include "local/repair/page_choice.h"
 #include "local/replica/replica.h"
-#include "local/transfer/page_stream.h"
+#include "local/transfer/page_scheduler.h"
 
 namespace meridian::local {
 
@@ -55,19 +54,13 @@ struct ReceiveProgress {
 // "filled: 85 partitions, 1000000 rows, ... in ... ms"
 std::string Summary(const ReceiveProgress& done);
 
-class PartitionReceiver final : public Part {
+class PartitionReceiver final : public Part, private PagePolicy {
  public:
   // All of these must outlive this object.
-  PartitionReceiver(const topology::Ring& ring, Turn& turn, Replica& replica,
-                    PartitionReceiverOptions options, PageIntake intake = {})
-      : ring_(ring),
-        turn_(turn),
-        replica_(replica),
-        options_(options),
-        intake_(std::move(intake)) {}
-
-  // Ids of asks are above this.
-  void Start(std::uint64_t first_id) { last_id_ = first_id; }
+  PartitionReceiver(Replica& replica, PageScheduler& pages, PartitionReceiverOptions options)
+      : replica_(replica), pages_(pages), options_(options) {
+    pages.Add(*this);
+  }
 
   // Begins to fill a partition, which the log must hold. Adding it again starts from the beginning.
   // Without sources, or when none is needed, the partition counts as filled at once. `gently` is
@@ -78,18 +71,15 @@ class PartitionReceiver final : public Part {
            bool gently = false);
   // The partition's fill does not end before it has been added again.
   void KeepOpen(crdt::PartitionKey key) { jobs_.at(key).is_kept_open = true; }
-  void Drop(crdt::PartitionKey key) {
-    added_ -= jobs_.erase(key);
-    std::erase(asking_, key);
-  }
+  void Drop(crdt::PartitionKey key) override;
   bool IsReceiving(crdt::PartitionKey key) const { return jobs_.contains(key); }
   bool idle() const { return jobs_.empty(); }
 
-  // Rows without an id are handed on by a node that leaves. Their reads must have been rehearsed.
-  void OnRows(Moment now, NodeId from, FillRows rows);
+  // Takes the rows of a node that leaves. Their reads must have been rehearsed.
+  void OnHandedOn(Moment now, FillRows rows);
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
-  Instant NextDeadline() const override;
+  Instant NextDeadline() const override { return next_tick_; }
   void Describe(Moment now, api::Report& report) const override;
 
   // The partitions that were filled since the last call. Their last rows are in the open turn at
@@ -100,21 +90,20 @@ class PartitionReceiver final : public Part {
  private:
   struct Source {
     NodeId node;
-    std::unique_ptr<PageStream> stream = {};  // It is null unless a pass has begun.
+    PagePass* pass = nullptr;  // It is null unless one has begun.
     bool passed = false;
     bool sound = false;
     Instant not_before{};
   };
   struct Job {
     NodeId node() const { return sources[at].node; }
-    PageStream& stream() const { return *sources[at].stream; }
+    PagePass& pass() const { return *sources[at].pass; }
 
     std::vector<Source> sources;
     std::size_t sound_needed = 0;
     bool gently = false;
     bool is_kept_open = false;
     std::size_t at = 0;  // the source that is asked
-    Instant waits_since;
   };
   // How a source is asked gently.
   struct Pace {
@@ -124,11 +113,13 @@ class PartitionReceiver final : public Part {
   };
   using Jobs = std::map<crdt::PartitionKey, Job>;
 
+  bool UsesWindow(const PagePass& pass) const override;
+  Instant NotBefore() const override;
+  void OnFullPage(Moment now, const PagePass& pass) override;
+  void OnTaken(Moment now, PagePass& pass, const TakenPage& page) override;
+
+  void EndPasses(crdt::PartitionKey key);
   void Count(Moment now, std::size_t rows, std::uint64_t bytes, bool gently);
-  // Returns the oldest partition whose next answer can be taken, but for the rate.
-  std::optional<crdt::PartitionKey> NextToTake() const;
-  void TakeNext(Moment now);
-  void GrantCredit(Moment now);
   void Pump(Moment now);
   bool IsSilent(Moment now, NodeId node) const;
   // Returns the sources that may be asked gently now.
@@ -140,16 +131,12 @@ class PartitionReceiver final : public Part {
   bool EndIfFilled(Moment now, Jobs::iterator job);
   std::size_t StreamsFrom(NodeId node) const;
 
-  const topology::Ring& ring_;
-  Turn& turn_;
   Replica& replica_;
+  PageScheduler& pages_;
   PartitionReceiverOptions options_;
-  PageIntake intake_;
-  FillWindow window_{intake_.window_bytes};
   Jobs jobs_;
   std::vector<crdt::PartitionKey> asking_;  // These await answers. The oldest is first.
   std::map<NodeId, Instant> silent_until_;
-  std::uint64_t last_id_ = 0;
   Instant not_before_{};  // when the rate allows the next answer
   std::map<NodeId, Pace> paces_;
   Instant next_tick_ = kNever;

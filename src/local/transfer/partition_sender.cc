@@ -20,6 +20,9 @@ constexpr std::size_t kRowsLookedAt = 4096;
 // clients as well, is over within a millisecond.
 constexpr std::size_t kPiecesOfWhole = 8;
 
+// Release 0.5 numbers the streams of its refills apart from its others, by this bit.
+constexpr std::uint64_t kRefillIdBit = std::uint64_t{1} << 31;
+
 // A page takes at most a quarter of a second on a capped link, unless it would be tiny.
 std::size_t PageBytesOn(const topology::Link& link) {
   constexpr std::size_t kPageBytesMin = 4096;
@@ -42,7 +45,7 @@ void PartitionSender::Accept(ProcessId asker, std::optional<ProcessId> gateway,
                              const FillRequest& ask, bool sound) {
   if (!replica_.log().Holds(ask.key)) return;
   const bool is_single = ask.stream.empty();
-  const Asker name{asker, ask.key, IsRefillId(is_single ? ask.id : ask.stream.number)};
+  const Asker name{asker, ask.key, ((is_single ? ask.id : ask.stream.number) & kRefillIdBit) != 0};
   Cursor& cursor = cursors_[name];
   if (!is_single && ask.stream.number < cursor.stream) return;
   if (is_single || ask.stream.number > cursor.stream) cursor = {ask.stream.number, cursor.gate};

@@ -35,12 +35,13 @@ class PartitionReceiverTest : public testing::Test {
     }
     holder.node.End();
   }
-  void Add(std::size_t needed = 2) {
-    receiver_.Start(100);
-    receiver_.Add(At(now_), key_, {{2}, {3}}, needed);
+  void Add(std::size_t needed = 2) { receiver_.Add(At(now_), key_, {{2}, {3}}, needed); }
+  void Deliver(Moment now, NodeId from, FillRows rows) {
+    pages_.OnRows(now, NodeOf(from.value), NodeOf(from.value), rows);
   }
   Asks TickAt(std::int64_t milliseconds) {
     now_ = milliseconds;
+    pages_.Tick(At(now_));
     receiver_.Tick(At(now_));
     return SentOf<FillRequest>(node_.End());
   }
@@ -50,7 +51,7 @@ class PartitionReceiverTest : public testing::Test {
     holder.source.OnAsk(node_.ring.self(), ask.message, holder.sound);
     while (holder.source.NextDeadline() != kNever) holder.source.Tick(At(now_));
     for (const auto& rows : SentOf<FillRows>(holder.node.End()))
-      receiver_.OnRows(At(now_), {ask.to.number}, rows.message);
+      Deliver(At(now_), {ask.to.number}, rows.message);
     return SentOf<FillRequest>(node_.End());
   }
   // Answers until nothing more is asked; how many asks there were.
@@ -70,7 +71,8 @@ class PartitionReceiverTest : public testing::Test {
   const crdt::SeenVector& Seen() { return node_.replica.log().Seen(key_); }
 
   LocalNode node_{1};
-  PartitionReceiver receiver_{node_.ring, node_.turn, node_.replica, SlowSlices()};
+  PageScheduler pages_{node_.turn, node_.replica};
+  PartitionReceiver receiver_{node_.replica, pages_, SlowSlices()};
   Holder two_{2};
   Holder three_{3};
   std::vector<crdt::RowKey> keys_ = KeysOfOnePartition(node_.ring, 60);
@@ -184,10 +186,9 @@ TEST_F(PartitionReceiverTest, AnswersOfOthersAndOfOldAsksLeadNowhere) {
   Add();
   const Asks asks = TickAt(0);
   ASSERT_EQ(asks.size(), 1U) << "one ask a partition";
-  receiver_.OnRows(At(0), {asks[0].to.number == 2 ? 3U : 2U},
-                   {.id = asks[0].message.id, .key = key_, .sound = true});
-  receiver_.OnRows(At(0), {asks[0].to.number},
-                   {.id = asks[0].message.id + 9, .key = key_, .sound = true});
+  Deliver(At(0), {asks[0].to.number == 2 ? 3U : 2U},
+          {.id = asks[0].message.id, .key = key_, .sound = true});
+  Deliver(At(0), {asks[0].to.number}, {.id = asks[0].message.id + 9, .key = key_, .sound = true});
   EXPECT_TRUE(SentOf<FillRequest>(node_.End()).empty());
 }
 
@@ -235,14 +236,14 @@ TEST_F(PartitionReceiverTest, WhatArrivesLateBehindAPageStaysOut) {
 TEST_F(PartitionReceiverTest, TheRateIsKept) {
   PartitionReceiverOptions slow = SlowSlices();
   slow.bytes_per_second = 1000;
-  PartitionReceiver receiver(node_.ring, node_.turn, node_.replica, slow);
+  PartitionReceiver receiver(node_.replica, pages_, slow);
   receiver.Add(At(0), key_, {{2}}, 1);
   Give(two_, 1, 60);
   receiver.Tick(At(0));
   auto asks = SentOf<FillRequest>(node_.End());
   two_.source.OnAsk(node_.ring.self(), asks.at(0).message, true);
   two_.source.Tick(At(0));
-  receiver.OnRows(At(0), {2}, SentOf<FillRows>(two_.node.End()).at(0).message);
+  Deliver(At(0), {2}, SentOf<FillRows>(two_.node.End()).at(0).message);
   EXPECT_TRUE(SentOf<FillRequest>(node_.End()).empty()) << "a second's worth came";
   receiver.Tick(At(500));
   EXPECT_TRUE(SentOf<FillRequest>(node_.End()).empty());
@@ -286,7 +287,6 @@ TEST_F(PartitionReceiverTest, ProgressAndWhatIsLeftAreKnown) {
 TEST_F(PartitionReceiverTest, ASourceThatIsAskedGentlyRestsForEightTimesItsDelay) {
   Give(two_, 1, 60);
   Give(three_, 1, 60);
-  receiver_.Start(100);
   receiver_.Add(At(0), key_, {{2}, {3}}, 2, true);
   Asks asks = TickAt(0);
   ASSERT_EQ(asks.size(), 1U);
@@ -308,7 +308,6 @@ TEST_F(PartitionReceiverTest, ASourceThatIsAskedGentlyRestsForEightTimesItsDelay
 }
 
 TEST_F(PartitionReceiverTest, SourcesAreAskedGentlySideBySideAndEachOnce) {
-  receiver_.Start(100);
   for (const crdt::PartitionKey key : node_.replica.log().partitions()) {
     receiver_.Add(At(0), key, {{2}, {3}}, 2, true);
   }
@@ -329,9 +328,9 @@ class StreamingReceiverTest : public PartitionReceiverTest {
     while (two_.source.NextDeadline() != kNever) two_.source.Tick(At(now_));
     now_ += 10;
     for (auto& sent : SentOf<FillRows>(two_.node.End())) {
-      receiver_.OnRows(At(now_), {2}, std::move(sent.message));
+      Deliver(At(now_), {2}, std::move(sent.message));
     }
-    for (int tick = 0; tick < 20; ++tick) receiver_.Tick(At(++now_));
+    for (int tick = 0; tick < 20; ++tick) pages_.Tick(At(++now_));
     return SentOf<FillRequest>(node_.End());
   }
   void ExpectToFinish(Asks asks) {
@@ -356,8 +355,8 @@ TEST_F(StreamingReceiverTest, ALostCursorCostsNoRowTwice) {
   ExpectToFinish(TickAt(5000));
 }
 
-TEST_F(StreamingReceiverTest, AnEarlierRefillDoesNotKeepTheStreamOut) {
-  two_.source.OnAsk(node_.ring.self(), {.key = key_, .stream = {kRefillIdBit + 1, 1}}, true);
+TEST_F(StreamingReceiverTest, AnEarlierRefillOfRelease05DoesNotKeepTheStreamOut) {
+  two_.source.OnAsk(node_.ring.self(), {.key = key_, .stream = {(1U << 31U) + 1, 1}}, true);
   ExpectToFinish(TickAt(0));
 }
 

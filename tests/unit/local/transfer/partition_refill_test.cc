@@ -9,11 +9,12 @@ namespace {
 
 class PartitionRefillTest : public BelowFloorFixture {
  protected:
-  PartitionRefillTest() { refill.Start(stale.replica.actor()); }
+  PartitionRefillTest() { pages.Start(stale.replica.actor()); }
   void Tell() { refill.OnTrimmed(At(0), NodeOf(2), {0, {{key, collected}}, NodeOf(2)}); }
   std::vector<Sent<FillRequest>> Asked() { return SentOf<FillRequest>(stale.Sync()); }
 
-  PartitionRefill refill{stale.turn, stale.replica};
+  PageScheduler pages{stale.turn, stale.replica};
+  PartitionRefill refill{stale.turn, stale.replica, pages};
 };
 
 TEST_F(PartitionRefillTest, TrimmedDotsAreBelievedOnlyAfterThePages) {
@@ -21,8 +22,8 @@ TEST_F(PartitionRefillTest, TrimmedDotsAreBelievedOnlyAfterThePages) {
   for (auto asked = Asked(); !asked.empty(); asked = Asked()) {
     EXPECT_FALSE(stale.Seen(keys[0]).Covers(collected));
     FillRows answer = AnswerTo(asked[0].message);
-    ASSERT_TRUE(refill.OnRows(At(0), NodeOf(2), NodeOf(2), answer));
-    EXPECT_FALSE(refill.OnRows(At(0), NodeOf(2), NodeOf(2), answer)) << "the same again";
+    ASSERT_TRUE(pages.OnRows(At(0), NodeOf(2), NodeOf(2), answer));
+    EXPECT_FALSE(pages.OnRows(At(0), NodeOf(2), NodeOf(2), answer)) << "the same again";
   }
   EXPECT_TRUE(stale.Read(keys[0]).versions.empty());
   Tell();
