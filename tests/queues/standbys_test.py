@@ -115,7 +115,7 @@ class StandbysTest(HomeCase):
         self.start_system([3, 1], [home], [JOBS], NEAR_WAN)
         self.await_voters()
         self.shell("meridian home move queues eu-west")
-        self.shell("meridian home discarded queues")
+        eventually(lambda: self.box.try_run("home", "discarded", "queues").returncode == 0)
         eventually(lambda: "home move" in self.shell("meridian events"))
         self.assertNotIn("sequencer", self.shell("meridian events"))
 
