@@ -128,6 +128,7 @@ add_test(NAME drill
          COMMAND ${isolated} ${PROJECT_SOURCE_DIR}/scripts/drill --bin ${binaries}
                  --seed 2 --nodes 1 --steps fail-back,restore,destroy)
 set_tests_properties(drill PROPERTIES LABELS "process" TIMEOUT 600 COST 1000 ${on_loopback})
+set_tests_properties(upgrade_fixtures PROPERTIES COST 1000)  # It takes longest, so it begins first.
 add_test(NAME upgrade_frozen
          COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/upgrade/frozen_test.py)
 add_test(NAME lint_test COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
