@@ -33,6 +33,12 @@ bool HasAllOf(const crdt::SeenVector& cut, const crdt::SeenVector& seen,
   });
 }
 
+// A page leaves out a row whose versions its asker has, and hides there only what its source has
+// seen. So a version that may have replaced something unseen has to stay beside the others.
+bool HasSeenWhatItReplaced(const crdt::SeenVector& seen, const crdt::Row& row) {
+  return HasAllOf(seen, seen, row.context);
+}
+
 bool MayGetTimers(const topology::Ring& ring, ByteView storage_key) {
   const ByteView element = crdt::ElementOf(storage_key);
   return element.empty() ||
@@ -94,6 +100,7 @@ RowCollector::Fate RowCollector::CollectOne(crdt::PartitionKey key, const crdt::
   if (shown == nullptr) replica_.log().NoteOverwritten(key, dot);
   if (shown == nullptr || IsLive(*shown)) return Fate::kDone;
   if (!replica_.log().Cut(key).Contains(dot)) return Fate::kHeld;
+  if (!HasSeenWhatItReplaced(replica_.log().Seen(key), *row)) return Fate::kHeld;
   crdt::Row without = *row;
   std::erase_if(without.versions, [&](const crdt::Version& version) { return version.dot == dot; });
   replica_.Hide(storage_key, *row, std::move(without));
@@ -226,6 +233,8 @@ bool RowCollector::HideVersion(crdt::PartitionKey key, const Bytes& storage_key,
     if (on_hiding_) on_hiding_(storage_key, row);
     return false;
   }
+  if (row.versions.size() > 1 && !HasSeenWhatItReplaced(replica_.log().Seen(key), row))
+    return false;
   const bool would_hide = winner == nullptr && IsLww(replica_.ring().topology(), storage_key);
   const bool may_get_timers = MayGetTimers(replica_.ring(), storage_key);
   if (would_hide && !HasAllLosers(key, *row.Find(dot), may_get_timers)) return false;

@@ -118,6 +118,21 @@ TEST_F(RowCollectorTest, ATombstoneBesideSomethingLiveGoesAlone) {
   EXPECT_TRUE(node_.Read(kMilk).context.Covers(crdt::Dot{kA, 1}));
 }
 
+// A region that is away has B:1. No page would tell it of the delete without the tombstone.
+TEST_F(RowCollectorTest, ATombstoneBesideSomethingLiveStaysUntilWhatItDeletedIsSeen) {
+  const crdt::Row unseen = Written({}, {kB, 1}, "deleted by its context");
+  const crdt::Row live = Written({}, {kA, 1}, "live");
+  node_.replica.Apply(
+      {kMilk, crdt::Updated(live, {{kA, 2}, {1 << 20}, {}, unseen.context, {}}), {}});
+  Checkpoint();
+  EXPECT_EQ(Collect({{kA, 1}, {kA, 2}}, {{kA, 2}}), (Dots{{kA, 2}}));
+  EXPECT_TRUE(node_.Read(kMilk).Has({kA, 2}));
+  node_.replica.Apply({kMilk, unseen, {}});
+  Checkpoint();
+  EXPECT_TRUE(Collect({}, {{kA, 2}}).empty());
+  EXPECT_EQ(node_.Read(kMilk).versions, live.versions);
+}
+
 TEST_F(RowCollectorTest, WhatWasWrittenSinceStays) {
   Write({kA, 1});
   Write({kA, 2}, "again");
