@@ -17,6 +17,8 @@ constexpr std::uint8_t kLoadingVersion = 1;
 
 // Gateways are asked at every step, and the nodes, which are many, at every fourth.
 constexpr Duration kLoadingStep = std::chrono::milliseconds(250);
+// Peers that run have usually vouched by then, and nothing has to be done.
+constexpr std::uint64_t kStepsBeforeAdvice = 8;
 constexpr std::uint64_t kStepsBetweenNodes = 4;
 constexpr Duration kLoadingPeerLastsFor = std::chrono::seconds(3);
 constexpr Duration kAnswersComeWithin = std::chrono::milliseconds(1500);
@@ -392,6 +394,7 @@ std::string RegionLoading::ReasonOfFormat() const {
 // An empty node is filled from its peers, so force cannot replace one that is missing.
 std::string RegionLoading::Advice() const {
   if (doubt_ != Doubt::kNone) {
+    if (steps_ < kStepsBeforeAdvice) return {};
     std::string advice = AdviceToStart(UnheardNodes(ring_, peers_));
     if (!advice.empty()) return advice;
   }

@@ -93,6 +93,16 @@ TEST_F(LoadingTest, AWipedRegionDoesNotGiveAHeldLockAgainThoughItsGatewayHasSurv
   EXPECT_EQ(RegionReadiness(), Status::kOk);
 }
 
+TEST_F(LoadingTest, OneWipedNodeAsksNobodyToStartItsPeersOrToForceIt) {
+  HoldLockEverywhere();
+  Wipe({kOne});
+  for (int i = 0; i < 300; ++i) {
+    EXPECT_THAT(Say(kOne, {"PING"}), Not(testing::ContainsRegex("; start |--force")));
+    s_.RunFor(std::chrono::milliseconds(10));
+  }
+  EXPECT_EQ(TakeLock(kOne), "$-1");
+}
+
 TEST_F(LoadingTest, AllRequestsAreRefusedAndSilentRegionsAreNamed) {
   HoldLockEverywhere();
   s_.Crash(Scenario::Gateway(3));

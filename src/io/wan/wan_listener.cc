@@ -171,8 +171,9 @@ bool WanListener::Accepted::TakeHello() {
     return false;
   }
   if (verdict == WanVerdict::kOtherVersion) {
-    Refuse(verdict, ToString(said.from) + " speaks protocol " + std::to_string(said.speaks) +
-                        ", and the upgrade is finalized; its region must be upgraded to rejoin");
+    Refuse(verdict,
+           ToString(said.from) + " speaks protocol " + std::to_string(said.speaks) +
+               ", which is older than the system's format; its region must be upgraded to rejoin");
     return false;
   }
   if (verdict == WanVerdict::kOtherName) {

@@ -53,7 +53,9 @@ std::string Upgrade::WhyHeld() const {
   std::string why = "its disks have format " + std::to_string(gossip_.known()) +
                     ", and are opened once no region runs that format any more";
   if (obstacles_.empty()) return why;
-  return why + " (" + obstacles_ + "); " + std::string(kWaysOutOfRetiredFormat) +
+  return why + " (" + obstacles_ +
+         "); stop all processes of the system that run an earlier release, and start this release "
+         "on those" +
          "; if a region is lost, run `meridian region undrain --force " + ring_.region().name + '`';
 }
 
