@@ -178,6 +178,19 @@ TEST_F(ExpiryTest, AValueGoesWhenAllClocksHavePassedItsEndAndAllHoldIt) {
   EXPECT_EQ(node_.disk.Count(Column::kDead), 0U);
 }
 
+TEST_F(ExpiryTest, AValueBesideAnotherStaysUntilWhatItReplacedIsSeen) {
+  const crdt::Row unseen = Written({}, {kB, 1}, "replaced by its context");
+  crdt::Change change{{kA, 2}, {1 << 20}, "session", unseen.context, {}};
+  change.expires_ms = 5000;
+  node_.replica.Apply({kMilk, crdt::Updated(Written({}, {kA, 1}, "live"), std::move(change)), {}});
+  node_.Sync();
+  EXPECT_EQ(HideAt(6000, {{kA, 1}, {kA, 2}}), 0U);
+  node_.replica.Apply({kMilk, unseen, {}});
+  node_.Sync();
+  EXPECT_EQ(HideAt(6000, {}), 1U);
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"live"});
+}
+
 TEST_F(ExpiryTest, AValueThatSomebodyMayLackStays) {
   PutUntil({kA, 1}, 5000);
   EXPECT_EQ(HideAt(6000, {}), 0U);
