@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/check.h"
 #include "homelog/memory.h"
 
 namespace meridian::homelog {
@@ -80,7 +81,9 @@ class Step {
         settings_(memory.settings),
         input_(input),
         copy_(copy),
-        own_(copy.state()) {}
+        own_(copy.state()) {
+    MERIDIAN_CHECK(copy.is_readable());
+  }
 
   StepResult Run() &&;
 

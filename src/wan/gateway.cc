@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/readiness.h"
+#include "base/check.h"
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
 
@@ -167,6 +168,7 @@ void GatewayNode::OnLastWords(const local::LastWords& told) {
 
 void GatewayNode::FromNode(Moment now, const Message& envelope, local::RingMessage message) {
   const ProcessId from = envelope.from;
+  MERIDIAN_CHECK(from.region == options_.self.region);  // No other region speaks as a node.
   const std::uint64_t view = envelope.view;
   const NodeId node{from.number};
   heard_[node] = now.monotonic;
@@ -287,6 +289,7 @@ auto GatewayNode::ForNodes(Moment now, RegionId from) {
 }
 
 void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, Instant began) {
+  MERIDIAN_CHECK(ring_.IsKnown());  // Without a view, rows would have no primaries.
   const auto at = remotes_.find(from.region);
   if (at == remotes_.end()) {
     if (ring_.topology().IsRemoved(from.region)) FromRemovedRegion(now, from, std::move(message));
@@ -377,6 +380,7 @@ void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {
 
 // It is told that it was removed, and nothing is taken from it unless it is being rescued.
 void GatewayNode::FromRemovedRegion(Moment now, ProcessId from, WanMessage message) {
+  MERIDIAN_CHECK(!remotes_.contains(from.region));  // No rows are shipped to it.
   if (std::holds_alternative<wan::Heartbeat>(message)) return view_change_.OnRemoved(from);
   if (std::holds_alternative<RescueNotice>(message)) {
     rescues_[from.region] = {from, now.monotonic + kRescueLife};
@@ -440,6 +444,7 @@ void GatewayNode::AckWritten(Moment now) {
     if (written.left.empty()) {
       ack.numbers.push_back(written.ticket.number);
     } else {
+      MERIDIAN_CHECK(std::ranges::is_sorted(written.left));  // Its sender ignores any other.
       ack.parts.push_back({written.ticket.number, written.left});
     }
     for (const QuorumWriter::Newest& newest : written.newest) {

@@ -1,8 +1,10 @@
 #include "local/coordinator/get_coordinator.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "api/global_quorum.h"
+#include "base/check.h"
 #include "crdt/sole_value.h"
 #include "local/coordinator/increments_beside.h"
 #include "local/hints/stand_ins.h"
@@ -45,6 +47,7 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
   get.sloppy = order.sloppy;
   get.increments = order.increments;
   get.list = ring_.ListOf(ring_.PartitionOfToken(order.key.placement, token));
+  MERIDIAN_CHECK(get.list != nullptr);
   ReadOwn(get);
   const auto pending = gets_.emplace(id, std::move(get)).first;
   if (SettleGet(now, pending)) return;
@@ -112,6 +115,7 @@ void GetCoordinator::Record(PendingGet& get, NodeId from, crdt::Row row) {
 void GetCoordinator::AskFirst(Moment now, std::uint64_t id, PendingGet& get) {
   std::vector<NodeId> up = HealthyOf(*get.list, liveness_, self()).primaries;
   std::erase(up, self());
+  MERIDIAN_CHECK(get.quorum.answers() <= get.quorum.needed());
   std::size_t left = get.quorum.needed() - get.quorum.answers();
   if (left < up.size()) hedge_.Order(now.monotonic, up);
   for (const NodeId node : up) {
@@ -126,6 +130,7 @@ void GetCoordinator::AskFirst(Moment now, std::uint64_t id, PendingGet& get) {
 // For the digest, if there is a row to compare it with.
 void GetCoordinator::AskPrimary(Moment now, std::uint64_t id, PendingGet& get, NodeId node) {
   const auto place = std::ranges::find(get.list->nodes, node) - get.list->nodes.begin();
+  MERIDIAN_CHECK(std::cmp_less(place, get.list->primaries) && node != self());
   get.asked |= std::uint64_t{1} << place;
   turn_.Send(ring_.Process(node), Pack(ReadRow{id,
                                                get.outcome.key,

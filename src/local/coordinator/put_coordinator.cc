@@ -126,6 +126,7 @@ bool PutCoordinator::MayMint(const Place& place) {
 }
 
 void PutCoordinator::Put(Moment now, PutOrder order) {
+  MERIDIAN_CHECK(order.w >= 1);
   const Place place = PlaceOf(order.key);
   if (!CanBeHad(order, place)) return;
   if (MayMint(place)) return Run(now, std::move(order), place);
@@ -184,6 +185,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   crdt::Stamp stamp = clock_.Next(  // rule 7
       now.wall, std::max({held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{},
                           typed ? typed->Floor() : crdt::Stamp{}}));
+  MERIDIAN_CHECK(stamp > held.MaxStamp() || stamp.packed == UINT64_MAX);
   if (typed) stamp = typed->Complete(held, order, stamp);
   std::optional<crdt::Change> change = Decide(held, order, place);
   if (!change) return;
@@ -201,6 +203,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   if (!place.stands_in) {
     replica_.minter().ShortenContext(now.wall, place.partition, message.rows.front().row);
   }
+  MERIDIAN_CHECK(message.rows.front().row.context.Covers(stored.context));  // This is rule 1.
   Outcome outcome;
   outcome.ticket = order.ticket;
   outcome.key = order.key;

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
 #include "base/ids.h"
 #include "crdt/row.h"
 
@@ -26,7 +27,9 @@ class ReadQuorum {
 
   // Requires r >= 1.
   explicit ReadQuorum(std::size_t r, std::vector<RegionId> regions = {})
-      : r_(r), regions_(std::move(regions)), missing_(regions_) {}
+      : r_(r), regions_(std::move(regions)), missing_(regions_) {
+    MERIDIAN_CHECK(r >= 1);
+  }
 
   // Also waits for any `count` of these regions.
   void RequireSomeOf(std::vector<RegionId> regions, std::size_t count);

@@ -57,6 +57,7 @@ Audit::Audit(const topology::Ring& ring, Turn& turn, Replica& replica, AuditOpti
       rebuild_(ring, turn, replica, options.rebuild) {}
 
 void Audit::Start(Moment now) {
+  MERIDIAN_CHECK(replica_.minter().HasBegun());
   last_id_ = FirstIdOf(replica_.actor());
   random_ = Random(replica_.actor().packed);
   for (const crdt::PartitionKey key : replica_.log().partitions()) audited_[key] = now.monotonic;

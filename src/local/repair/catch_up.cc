@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "local/messages/collection_messages.h"
 #include "local/repair/page_choice.h"
 
@@ -28,6 +29,7 @@ void CatchUp::FindPeers() {
 }
 
 void CatchUp::Start(Moment now) {
+  MERIDIAN_CHECK(replica_.minter().HasBegun());
   last_id_ = FirstIdOf(replica_.actor());
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     settled_[key].Reset(replica_.log().Seen(key), replica_.log().ChangedAt(key));

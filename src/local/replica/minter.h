@@ -17,6 +17,7 @@
 #include <optional>
 #include <set>
 
+#include "base/check.h"
 #include "base/turn.h"
 #include "crdt/dot.h"
 #include "crdt/row.h"
@@ -95,8 +96,9 @@ class Minter {
   // incarnations below it are closed: even a node that has lost its disk draws a higher one.
   void CloseEarlierStarts(crdt::PartitionKey key, std::uint64_t passed_s);
 
-  // For messages: unique to this start. Requires HasStarted().
+  // For messages: unique to this start. Requires HasBegun().
   std::uint64_t NewMessageId() {
+    MERIDIAN_CHECK(HasBegun());
     return (std::uint64_t{start_.actor.incarnation()} << 32) + ++messages_;
   }
 

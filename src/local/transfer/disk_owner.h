@@ -10,6 +10,7 @@
 
 #pragma once
 
+#include "base/check.h"
 #include "base/format.h"
 #include "base/ports.h"
 #include "base/turn.h"
@@ -25,6 +26,7 @@ struct DiskOwner {
 
   // Requires a node.
   static DiskOwner Of(const topology::Topology& topology, ProcessId self) {
+    MERIDIAN_CHECK(self.role == Role::kNode);
     return {topology.system, self.region, {self.number}, topology.NameOf(self)};
   }
   template <class Archive>

@@ -8,6 +8,7 @@
 #include "api/perhaps_done.h"
 #include "api/request_rules.h"
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "local/replica/local_rows.h"
 #include "node/home_backups/backup_run.h"
 #include "node/homes/watched_keys.h"
@@ -235,6 +236,7 @@ local::RangeDecision RunAtHome(Moment now, const api::Transact& step,
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
                                   HomeOrderTerms given) {
+  MERIDIAN_CHECK(ring.topology().FindPlacement(space.placement)->IsHome());
   local::BatchOrder order;
   // Requests with different first keys do not wait for each other's reads from the disk.
   order.keys.push_back({space.placement,

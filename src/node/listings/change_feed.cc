@@ -2,6 +2,7 @@
 
 #include "api/request_rules.h"
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/fail_stop.h"
 #include "crdt/kind_traits.h"
 #include "local/coordinator/increments_beside.h"
@@ -100,6 +101,7 @@ ChangeFeed::Reads ChangeFeed::ReadsOf(const std::string& space, const api::Chang
 
 void ChangeFeed::Start(Moment now, RequestTag tag, const api::ReadChanges& read) {
   const auto refuse = [&](api::ClientAnswer why) { ended_.push_back({tag, {}, std::move(why)}); };
+  MERIDIAN_CHECK(ring_.topology().FindNamespace(read.space) != nullptr);
   const topology::Namespace& space = *ring_.topology().FindNamespace(read.space);
   if (space.changes_s == 0) {
     return refuse(Refused(

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/check.h"
+
 namespace meridian::node {
 
 bool OwnWrites::HasFilledCopy(crdt::PartitionKey partition) const {
@@ -43,6 +45,7 @@ void OwnWrites::OnAnswered(const Request& request, std::optional<crdt::SeenVecto
 }
 
 bool OwnWrites::AreHeld(crdt::PartitionKey partition, std::uint16_t slot) const {
+  MERIDIAN_CHECK(HasFilledCopy(partition));
   const Needs* const known = needs_.Find(partition);
   return known == nullptr ||
          (!known->unnamed_at.contains(slot) && replica_.log().Seen(partition).Covers(known->dots));

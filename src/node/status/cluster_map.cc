@@ -6,6 +6,7 @@
 
 #include "api/region_rules.h"
 #include "api/request_rules.h"
+#include "base/check.h"
 #include "base/cluster_slot.h"
 
 namespace meridian::node {
@@ -46,6 +47,7 @@ std::vector<std::uint32_t> HoldersOf(const topology::PreferenceList& list, const
 
 api::ClusterMap ClusterMapOf(const topology::Ring& ring, const local::Liveness& liveness,
                              PlacementId placement) {
+  MERIDIAN_CHECK(ring.topology().FindPlacement(placement) != nullptr);
   api::ClusterMap map;
   map.epoch = ring.topology().epoch.value;
   const Places places = AddNodes(ring, liveness, map);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
+
 namespace meridian::node {
 namespace {
 
@@ -186,6 +188,7 @@ void TransactionRows::Write(ByteView element, crdt::Version version) {
     ++usage.rows_written;
     usage.bytes_written += key_.key.size() + element.size();
   } else {
+    MERIDIAN_CHECK(ValueBytesIn(row) <= usage.bytes_written);
     usage.bytes_written -= ValueBytesIn(row);
   }
   std::erase_if(row.versions, [&](const auto& one) { return !keeps_values || one.is_header; });
@@ -212,6 +215,7 @@ std::vector<Bytes> TransactionRows::WrittenOf(crdt::Kind kind) const {
 void TransactionRows::MoveWritesTo(local::RangeDecision& decided) {
   for (auto& [element, before] : before_) {
     crdt::Row& row = rows_.find(element)->second;
+    MERIDIAN_CHECK(!row.versions.empty());  // The first is the one that this run has written.
     before.context = std::move(row.context);
     // The run may have deleted a field before it gave it a timer.
     const bool replaces_values =

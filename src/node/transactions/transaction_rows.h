@@ -9,6 +9,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/check.h"
 #include "local/ordered/ordered_batch.h"
 #include "node/transactions/transaction_run.h"
 #include "types/key_view.h"
@@ -63,7 +64,11 @@ class TransactionRows {
   // Returns the version that this run has written to the row, or null.
   const crdt::Version* OwnVersionOf(ByteView element) const;
   // Requires a row that this run has written. The result lives as long as this object.
-  ByteView LastingNameOf(ByteView element) const { return before_.find(element)->first; }
+  ByteView LastingNameOf(ByteView element) const {
+    const auto written = before_.find(element);
+    MERIDIAN_CHECK(written != before_.end());
+    return written->first;
+  }
   // Returns the elements of the kind that this run has written.
   std::vector<Bytes> WrittenOf(crdt::Kind kind) const;
   void MoveWritesTo(local::RangeDecision& decided);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/check.h"
+
 namespace meridian::wan {
 namespace {
 
@@ -37,6 +39,12 @@ const crdt::SeenVector& Find(const std::map<crdt::PartitionKey, crdt::SeenVector
   return at == vectors.end() ? kNothing : at->second;
 }
 
+// A count that wrapped around would close its window for ever.
+void Deduct(std::size_t& count, std::size_t bytes) {
+  MERIDIAN_CHECK(bytes <= count);
+  count -= bytes;
+}
+
 }  // namespace
 
 void Outbox::Believe(crdt::PartitionKey partition, const crdt::SeenVector& held,
@@ -58,7 +66,7 @@ void Outbox::LeaveLateOnesToTheLog(Line& line) {
   while (IsFull(line) && now_ > line.pending.front().since + options_.live_wait_max) {
     const OutgoingRow& row = line.pending.front().row;
     NotOnWay(row);
-    line.pending_bytes -= row.update.ApproximateBytes();
+    Deduct(line.pending_bytes, row.update.ApproximateBytes());
     line.pending.pop_front();
   }
 }
@@ -207,6 +215,7 @@ std::optional<Outbox::Parcel> Outbox::Next(Instant now, std::size_t room) {
 Outbox::Parcel Outbox::SendFrom(Instant now, std::size_t of, std::size_t room) {
   Line& line = lines_[of];
   if (!line.unsent.empty()) return Send(now, line.unsent.front(), room);
+  MERIDIAN_CHECK(IsOpen(line));  // Nothing new leaves beyond the window and the credit.
   if (now < PageDueAt(line) ||
       (now >= RowsDueAt(line) && line.pending.front().since <= line.pages.front().since)) {
     return Send(now, BeginBatch(now, of, room), room);
@@ -220,6 +229,7 @@ Outbox::Parcel Outbox::SendFrom(Instant now, std::size_t of, std::size_t room) {
 }
 
 Outbox::Parcel Outbox::SendPage(Line& line, std::size_t room) {
+  MERIDIAN_CHECK(!line.pages.empty());
   Page& page = line.pages.front();
   const std::size_t most =
       std::clamp(room, kParcelBytesMin, std::max(kParcelBytesMin, options_.batch_bytes));
@@ -237,7 +247,7 @@ Outbox::Parcel Outbox::SendPage(Line& line, std::size_t room) {
     page.offset += parcel.bytes;
     if (page.offset < page.packed.size()) return parcel;
   }
-  line.page_bytes -= page.bytes;
+  Deduct(line.page_bytes, page.bytes);
   line.pages.pop_front();
   return parcel;
 }
@@ -245,6 +255,7 @@ Outbox::Parcel Outbox::SendPage(Line& line, std::size_t room) {
 // Takes what is pending into flight: rows that fit one message, or one that travels in pieces.
 std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) {
   Line& line = lines_[of];
+  MERIDIAN_CHECK(!line.pending.empty() && !Rests(line.pending.front().row.partition));
   const std::size_t limit = std::min(options_.batch_bytes, std::max(room, kParcelBytesMin));
   InFlight flight{of, {}};
   // A number that was set must not show there with the increments that it has replaced.
@@ -265,7 +276,9 @@ std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) 
     break;
   } while (!line.pending.empty() &&
            (flight.bytes < limit || ends_key(line.pending.front().row.update)));
-  line.pending_bytes -= flight.bytes;
+  Deduct(line.pending_bytes, flight.bytes);
+  MERIDIAN_CHECK(!line.pending.empty() || line.pending_bytes == 0);
+  MERIDIAN_CHECK(flight.packed.empty() || flight.rows.size() == 1);
   line.in_flight_bytes += flight.bytes;
   line.last_batch = now;
   in_flight_.emplace(++last_number_, std::move(flight));
@@ -275,6 +288,7 @@ std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) 
 
 Outbox::Parcel Outbox::Send(Instant now, std::uint64_t number, std::size_t room) {
   InFlight& flight = in_flight_.at(number);
+  MERIDIAN_CHECK(IsUnsent(number, flight));
   Parcel parcel = flight.packed.empty() ? Parcel{MakeBatch(number, flight), flight.bytes}
                                         : SendPiece(number, flight, room);
   if (flight.offset < flight.packed.size()) return parcel;  // there is more of it
@@ -285,6 +299,7 @@ Outbox::Parcel Outbox::Send(Instant now, std::uint64_t number, std::size_t room)
 }
 
 Outbox::Parcel Outbox::SendPiece(std::uint64_t number, InFlight& flight, std::size_t room) const {
+  MERIDIAN_CHECK(flight.offset < flight.packed.size());
   const std::size_t most = std::min(options_.piece_bytes, std::max(room, kParcelBytesMin));
   BatchPiece piece{boot_id_, number, flight.packed.size(), flight.offset,
                    flight.packed.substr(flight.offset, most)};
@@ -336,7 +351,7 @@ void Outbox::SendAgain(std::uint64_t number, InFlight& flight, std::size_t from)
   flight.offset = from;
   if (IsUnsent(number, flight)) return;
   if (flight.line == kLive) {
-    lines_[kLive].in_flight_bytes -= flight.bytes;
+    Deduct(lines_[kLive].in_flight_bytes, flight.bytes);
     lines_[kCatchUp].in_flight_bytes += flight.bytes;
     flight.line = kCatchUp;
   }
@@ -376,7 +391,7 @@ void Outbox::Withdraw(PlacementId placement) {
     DropPending(line, is_its);
     std::erase_if(line.pages, [&](const Page& page) {
       if (page.message.answer.key.placement != placement) return false;
-      line.page_bytes -= page.bytes;
+      Deduct(line.page_bytes, page.bytes);
       return true;
     });
   }
@@ -384,7 +399,7 @@ void Outbox::Withdraw(PlacementId placement) {
     const auto& [number, flight] = entry;
     if (std::ranges::none_of(flight.rows, is_its)) return false;
     for (const OutgoingRow& row : flight.rows) NotOnWay(row);
-    lines_[flight.line].in_flight_bytes -= flight.bytes;
+    Deduct(lines_[flight.line].in_flight_bytes, flight.bytes);
     std::erase(lines_[flight.line].unsent, number);
     return true;
   });
@@ -395,7 +410,7 @@ void Outbox::DropPending(Line& line, const std::function<bool(const OutgoingRow&
   std::erase_if(line.pending, [&](const Pending& pending) {
     if (!is_dropped(pending.row)) return false;
     NotOnWay(pending.row);
-    line.pending_bytes -= pending.row.update.ApproximateBytes();
+    Deduct(line.pending_bytes, pending.row.update.ApproximateBytes());
     return true;
   });
 }
@@ -442,8 +457,9 @@ void Outbox::End(Instant now, std::uint64_t number, const std::vector<std::uint3
   const auto flight = in_flight_.extract(number);
   if (!flight) return;
   Line& line = lines_[flight.mapped().line];
-  line.in_flight_bytes -= flight.mapped().bytes;
+  Deduct(line.in_flight_bytes, flight.mapped().bytes);
   std::erase(line.unsent, number);
+  MERIDIAN_CHECK(!in_flight_.empty() || (in_flight_bytes() == 0 && line.unsent.empty()));
   std::uint32_t place = 0;
   for (const OutgoingRow& row : flight.mapped().rows) {
     NotOnWay(row);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::wan {
 namespace {
 
@@ -26,7 +28,9 @@ RemoteRegion::RemoteRegion(const topology::Ring& ring, RegionId id, ReplicaProgr
       outbox_(boot_id, options),
       // The ids of one gateway's reads, for all its remote regions, must differ.
       last_read_id_(boot_id + (std::uint64_t{id.value} << 48)),
-      watermark_(view, outbox_) {}
+      watermark_(view, outbox_) {
+  MERIDIAN_CHECK(id != ring.self().region);
+}
 
 bool RemoteRegion::Concerns(crdt::PartitionKey key) const {
   const topology::Placement* placement = ring_.topology().FindPlacement(key.placement);
@@ -42,6 +46,7 @@ std::size_t RemoteRegion::GatewaysAlive(Moment now) const {
 // After a silence it is believed nothing until it has said what it holds: it may have lost what it
 // had acknowledged.
 void RemoteRegion::OnHeard(Moment now, ProcessId gateway) {
+  MERIDIAN_CHECK(gateway.region == id_);
   const bool returns = !Alive(now);
   heard_[gateway] = now.monotonic;
   if (!returns) return;
@@ -93,6 +98,7 @@ void RemoteRegion::SendRows(Moment now, const LinkGauge* links) {
   std::size_t room = way_ ? SIZE_MAX : 0;
   if (way_ && links != nullptr) room = *links->RoomTo(*way_);
   while (auto parcel = outbox_.Next(now.monotonic, room)) {
+    MERIDIAN_CHECK(way_.has_value() && way_->region == id_ && !is_paused_);
     turn_.Send(*way_, Pack(parcel->message));
     room -= std::min(room, parcel->bytes);
   }
@@ -111,6 +117,7 @@ void RemoteRegion::SendToAll(const WanMessage& message) {
 }
 
 void RemoteRegion::SetShare(Moment now, std::size_t index, std::size_t count) {
+  MERIDIAN_CHECK(index < count);
   if (index == share_index_ && count == share_count_) return;
   share_index_ = index;
   share_count_ = count;
@@ -330,6 +337,8 @@ void RemoteRegion::LookForMissing(Moment now) {
 // each look begins behind the one that said so last, or a partition whose rows nobody can give
 // would keep the others waiting.
 bool RemoteRegion::Read(Moment now, Priority priority) {
+  // One read is under way at a time, and none before the region has said what it holds.
+  MERIDIAN_CHECK(read_id_ == 0 && outbox_.knows_held_dots());
   look_ = false;
   local::LogRead read{last_read_id_ + 1, {}};
   const bool has_pages = priority != Priority::kLive;
