@@ -61,6 +61,49 @@ TEST_F(MalformedVotesTest, AVoteUnderAnotherBallotThanItsCallsIsNotCast) {
   ExpectDropped(offer, call);
 }
 
+// A peer sends a_ a row that claims dots which a_ has not minted yet.
+class ClaimedDotsTest : public MalformedVotesTest, public testing::WithParamInterface<bool> {
+ protected:
+  void Claim(Message offer, crdt::RowUpdate update) {
+    const crdt::Dot last = update.row.versions.at(0).dot;
+    const bool closes_later_actors = GetParam();
+    update.row.context.Add(closes_later_actors ? crdt::Closing({last.actor.packed + 500})
+                                               : crdt::Dot{last.actor, last.sequence + 500});
+    update.row.versions.clear();
+    std::swap(offer.from, offer.to);
+    offer.body = local::Pack(local::Replicate{1, {std::move(update)}, {}});
+    s_.cluster().at(a_).Deliver(std::move(offer));
+    s_.RunFor(seconds(1));
+  }
+};
+
+TEST_P(ClaimedDotsTest, TheSequencerGoesOnUnderAnotherActor) {
+  const Message offer = RealOffer();
+  Claim(offer, UnpackIf<local::VoteCall>(offer.body).value().vote.rows.at(0));
+  Say(a_, {"SET", "x", "may be refused"});
+  s_.RunFor(seconds(2));
+  EXPECT_EQ(Say(a_, {"SET", "x", "new"}), "+OK\r\n");
+  s_.RunFor(seconds(2));
+  for (const ProcessId node : {a_, b_, c_}) EXPECT_EQ(Say(node, {"GET", "x"}), Bulk("new"));
+}
+
+TEST_P(ClaimedDotsTest, TheCoordinatorGoesOnUnderAnotherActor) {
+  const Message offer = RealOffer();
+  ASSERT_EQ(s_.Put(a_, "key", "old").status, api::Status::kOk);
+  s_.RunFor(seconds(1));
+  const topology::Namespace& space = *s_.topology().FindNamespace("default");
+  const crdt::Row row = OrStop(crdt::DecodeRow(s_.Stored(a_, "key").value()));
+  Claim(offer, {{space.placement, space.id, "key", {}}, row, {}});
+  EXPECT_EQ(s_.Put(a_, "key", "refused").status, api::Status::kUnavailable);
+  s_.RunFor(seconds(2));
+  EXPECT_EQ(s_.Put(a_, "key", "new").status, api::Status::kOk);
+  s_.RunFor(seconds(2));
+  for (const ProcessId node : {a_, b_, c_})
+    EXPECT_THAT(s_.Get(node, "key").values, testing::ElementsAre("new"));
+}
+
+INSTANTIATE_TEST_SUITE_P(OfOneActorOrMany, ClaimedDotsTest, testing::Bool());
+
 // For a while, region 3 gets only altered appends. It takes none of them, and then catches up.
 void ExpectAppendsDropped(const std::function<void(homelog::Message&)>& alter) {
   StandbySchedule h;

@@ -175,6 +175,10 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   crdt::Row joined;
   if (order.observed) joined = crdt::Join(stored, std::move(order.observed->row));
   const crdt::Row& held = order.observed ? joined : stored;
+  if (replica_.minter().IsOutrunBy(place.partition, held.context)) {
+    replica_.minter().RenewAbove(place.partition, held.context);
+    return Refuse(order, OutcomeStatus::kNotReady);
+  }
   const crdt::SeenVector* const seen =
       place.stands_in ? nullptr : &replica_.log().Seen(place.partition);
   if (MustReadFirst(held, seen, order)) {

@@ -57,6 +57,20 @@ void BatchRun::JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& b
   write.lineage = rules.Inherit(extent, *write.stamp, types::Writer::kPlain);
 }
 
+// The dots of a batch are of one actor, so only its first write can change the actor.
+bool BatchRun::MayMintOver(const RangeDecision& decided) {
+  if (decided.decision.writes.empty()) return true;
+  const crdt::RowKey& key = decided.keys.front();
+  const crdt::PartitionKey partition = replica_.ring().PartitionOfToken(key.placement, key.token());
+  for (const BatchWrite& write : decided.decision.writes) {
+    const crdt::Context& context = decided.before[write.key].context;
+    if (!replica_.minter().IsOutrunBy(partition, context)) continue;
+    if (!has_minted_) replica_.minter().RenewAbove(partition, context);
+    return false;
+  }
+  return true;
+}
+
 std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
   const BatchOrder& order = pending.order;
   RangeDecision decided;
@@ -69,6 +83,7 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
   if (!pending.gate.Try(replica_.turn(), decide, kRowsAheadOfACommand)) return std::nullopt;
   if (rows_.TakeDamage()) return BareOutcome(order, BatchStatus::kNotReady);
   if (decided.waits) return std::nullopt;
+  if (!MayMintOver(decided)) return BareOutcome(order, BatchStatus::kNotReady);
 
   BatchDecision& decision = decided.decision;
   BatchOutcome outcome =
@@ -88,6 +103,7 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
     if (tells_rows && place < order.keys.size() && write.value && !key.element.empty())
       JoinEra(now, key, before, write);
     MintedRow minted = MintRow(now, replica_, clock_, key, before, std::move(write));
+    has_minted_ = true;
     outcome.dots.push_back(minted.dot);
     const crdt::Row& row = rows_.Write(key, before, std::move(minted.row));
     bytes_ += key.key.size() + key.element.size() + kBytesOfARowsFrame;

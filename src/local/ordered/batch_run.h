@@ -26,8 +26,8 @@ class BatchRun {
       : replica_(replica), rows_(replica, turn), clock_(clock) {}
 
   // If the order may write, requires that ordered dots may be minted. The outcome is kNotReady if
-  // it met a damaged row. There is none if the order has to wait: for its gate, or else until a
-  // large key is counted.
+  // it met a damaged row, or one that claims this node's next dot. There is none if the order has
+  // to wait: for its gate, or else until a large key is counted.
   std::optional<BatchOutcome> Add(Moment now, PendingOrder& pending);
   // Whether the batch has done enough for one turn and one vote.
   bool IsFull() const;
@@ -38,6 +38,7 @@ class BatchRun {
  private:
   RangeDecision Decide(Moment now, const BatchOrder& order, bool has_waited);
   void RehearseWrites(Moment now, const BatchOrder& order, const RangeDecision& decided);
+  bool MayMintOver(const RangeDecision& decided);
   types::KeyView ViewOf(Moment now, const crdt::RowKey& field);
   void JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& before, BatchWrite& write);
 
@@ -46,6 +47,7 @@ class BatchRun {
   crdt::HybridClock& clock_;
   std::size_t bytes_ = 0;  // written and returned
   Duration spent_{};
+  bool has_minted_ = false;
 };
 
 }  // namespace meridian::local

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/fail_stop.h"
+#include "local/messages/disk_messages.h"
 
 namespace meridian::local {
 namespace {
@@ -76,6 +77,23 @@ void Minter::RenewAbove(crdt::PartitionKey key, std::uint32_t used) {
   Renew(key);
   terms_[key].begun = std::max(terms_[key].begun, used + 1 - actor().incarnation());
   incarnations_.Pass(used);
+}
+
+bool Minter::IsOutrunBy(crdt::PartitionKey key, const crdt::Context& context) const {
+  const auto terms = terms_.find(key);
+  const auto is_outrun = [&](const std::optional<Term>& term) {
+    return term && context.Covers({term->actor, term->minted + 1});
+  };
+  return terms != terms_.end() &&
+         (is_outrun(terms->second.plain) || is_outrun(terms->second.ordered));
+}
+
+void Minter::RenewAbove(crdt::PartitionKey key, const crdt::Context& context) {
+  std::uint32_t used = 0;
+  for (const crdt::Dot& entry : context.entries()) {
+    if (entry.actor.IsOfSameNode(actor())) used = std::max(used, entry.actor.incarnation());
+  }
+  if (used <= kIncarnationTold) RenewAbove(key, used);
 }
 
 void Minter::Ensure(crdt::PartitionKey key, TermKind kind) {

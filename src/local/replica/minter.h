@@ -66,6 +66,11 @@ class Minter {
   void Renew(crdt::PartitionKey key);
   // The same, with incarnations above one that an earlier disk has used for the partition.
   void RenewAbove(crdt::PartitionKey key, std::uint32_t used);
+  // Whether a row's context covers a dot that this node has yet to mint. Then an earlier disk has
+  // used the incarnation, or a peer has sent a false row. A write over that row would be dropped.
+  bool IsOutrunBy(crdt::PartitionKey key, const crdt::Context& context) const;
+  // Goes on above this node's actors in such a context, if incarnations remain there.
+  void RenewAbove(crdt::PartitionKey key, const crdt::Context& context);
   // Starts a new term unless the current one is of this kind: primaries and stand-ins keep rows in
   // different places.
   void Ensure(crdt::PartitionKey key, TermKind kind);
