@@ -59,14 +59,14 @@ struct Evidence {
   std::uint32_t share = 0;
   std::uint32_t shares = 0;  // 0: The gateway has no share yet.
   std::vector<LinkEvidence> links;
-  bool has_dots = false;                      // Only gateways know them.
   std::uint64_t age_ms = 0;                   // of the oldest report that `partitions` is made from
   std::vector<PartitionEvidence> partitions;  // of placements that other regions hold too
 
   template <class Archive>
   void serialize(Archive& archive) {
+    // Release 0.5 reads the second `is_of_gateway` as saying that there are dots.
     archive(region, epoch, is_of_gateway, state, has_quorums, invites_clients, clock_ms, share,
-            shares, links, has_dots, age_ms, partitions);
+            shares, links, is_of_gateway, age_ms, partitions);
   }
 };
 

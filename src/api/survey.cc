@@ -64,8 +64,8 @@ const Evidence* Survey::Of(RegionId region) const {
   const auto found = regions.find(region);
   if (found == regions.end() || found->second.told.empty()) return nullptr;
   return &*std::ranges::min_element(found->second.told, {}, [](const Evidence& evidence) {
-    return std::make_tuple(!evidence.has_quorums, !evidence.has_dots, evidence.state != "ready",
-                           evidence.age_ms);
+    return std::make_tuple(!evidence.has_quorums, !evidence.is_of_gateway,
+                           evidence.state != "ready", evidence.age_ms);
   });
 }
 

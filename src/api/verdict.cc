@@ -93,11 +93,7 @@ void Inquiry::NoteOwnWrites() {
     own[one.key] = one.acknowledged->Only([&](Actor actor) { return actor.region() == region_; });
     goals_[region_][one.key].Merge(own[one.key]);
   }
-  const std::vector<RegionId> peers = PeersOf(topology_, region_);
-  const bool has_backlog = !evidence->has_dots && std::ranges::any_of(peers, [&](RegionId peer) {
-    return survey_.Undelivered(region_, peer) != 0;
-  });
-  if (!is_known || has_backlog) return quiet_since_.reset();
+  if (!is_known) return quiet_since_.reset();
   if (!quiet_since_ || own != own_writes_) quiet_since_ = survey_.ended_at;
   own_writes_ = std::move(own);
 }
@@ -148,12 +144,8 @@ Inquiry::Lack Inquiry::Lacking(const Dots& wanted, RegionId from, const Evidence
 void Inquiry::JudgeHolding(RegionId from, RegionId to, Verdict& verdict) const {
   const Evidence* const target = survey_.FreshOf(to);
   Lack lack;
-  if (!survey_.Of(from)->has_dots || !survey_.Of(to)->has_dots) {
-    const std::optional<Duration> ago = survey_.DeliveredAgo(from, to);
-    lack.is_whole = ago && *ago <= survey_.asked_at && survey_.Hears(from, to);
-  } else if (const auto goal = goals_.find(from); goal != goals_.end() && target != nullptr) {
-    lack = Lacking(goal->second, from, *target);
-  }
+  const auto goal = goals_.find(from);
+  if (goal != goals_.end() && target != nullptr) lack = Lacking(goal->second, from, *target);
   verdict.is_missing_partial = verdict.is_missing_partial || !lack.is_whole;
   const topology::Link link = topology_.LinkBetween(from, to);
   if (question_ == Question::kFitForClients || lack.mutations != 0)

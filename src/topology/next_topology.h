@@ -36,7 +36,7 @@ Topology AsUnderstood(const Topology& file, const Topology& in_force);
 // is missing. Otherwise the topology is written anew.
 Bytes CompleteText(const Topology& topology, const Bytes& text);
 
-// For programs of the previous release, which route requests by it.
+// Returns what clients need to route requests. Those of every release since 0.2 can read it.
 Topology WithoutFormat3(Topology topology);
 
 }  // namespace meridian::topology

@@ -21,7 +21,6 @@ std::uint64_t MillisecondsAtMost(Duration duration) {
 void AddDotsAndWatermarks(Moment now, const ReplicaProgress& replicas, const RemoteRegions& remotes,
                           api::Evidence& evidence) {
   evidence.clock_ms = EpochMilliseconds(now.wall);
-  evidence.has_dots = true;
   evidence.age_ms = MillisecondsAtMost(now.monotonic - replicas.ReportedSince());
   for (const crdt::PartitionKey key : replicas.partitions()) {
     api::PartitionEvidence& one = evidence.partitions.emplace_back();

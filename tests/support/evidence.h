@@ -10,7 +10,6 @@ namespace meridian::test {
 // A healthy gateway whose region has `dots` in every partition that all regions share.
 inline api::Evidence EvidenceOf(RegionId region, const crdt::SeenVector& dots = {}) {
   api::Evidence evidence{region, {1}, true, "ready", true, true, 1'800'000'009'000, 0, 1};
-  evidence.has_dots = true;
   for (std::uint16_t p = 0; p < 4; ++p)
     evidence.partitions.push_back({{kEverywhere, {p}}, dots, dots});
   for (const RegionId other : {kUs, kEu, kAp}) {

@@ -64,7 +64,7 @@ class KeyCounter {
     std::vector<std::optional<topology::Namespace>> spaces;  // The command has named these.
     std::map<NamespaceId, api::KeyCount> sums;
     std::map<crdt::PartitionKey, Open> open;
-    std::set<NodeId> unable;  // They run an earlier release.
+    std::set<NodeId> unable;  // They have answered with something else than counts.
     std::size_t round = 0;
     std::size_t awaited = 0;  // This counts the questions of the present round.
     Instant next_round;

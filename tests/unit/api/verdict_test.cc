@@ -83,15 +83,6 @@ TEST_F(InquiryTest, ARefusalIsNoSilence) {
       testing::ElementsAre(HasSubstr("not allowed to ask us-east"), "eu-west does not answer."));
 }
 
-TEST_F(InquiryTest, ThePreviousReleaseIsJudgedByItsWatermarks) {
-  Evidence old = EvidenceOf(kAp);
-  old.has_dots = false;
-  See(old, {}, 300ms);
-  EXPECT_EQ(inquiry_.Next().kind, Inquiry::Step::Kind::kSurvey);
-  See(old, {}, 400ms);
-  EXPECT_EQ(inquiry_.Next().kind, Inquiry::Step::Kind::kCompare);
-}
-
 TEST_F(InquiryTest, NoComparisonIsBegunOverALinkThatIsDown) {
   Evidence deaf = EvidenceOf(kAp);
   for (LinkEvidence& link : deaf.links) link.is_heard = false;
