@@ -381,7 +381,7 @@ class TransferTest(SandboxTest):
             self.assertIn(text, told)
             self.assertNotIn("cret", told)
 
-    def test_a_lone_word_in_the_url_is_a_password_or_else_a_user(self):
+    def test_a_lone_word_in_the_url_is_a_password(self):
         self.sandbox()
         source = self.redis(7390)
         source("ACL", "SETUSER", "mover", "on", ">other", "~*", "+@all")
@@ -390,13 +390,14 @@ class TransferTest(SandboxTest):
         for environment, word, code in (
             ("", "secret", 0),
             ("stale", "secret", 0),
-            ("other", "mover", 0),
+            ("other", "mover", 2),
             ("other", "mover:", 0),
-            ("", "guest", 0),
+            ("", "guest:", 0),
             ("", "wrong", 2),
         ):
             line = f"REDISCLI_AUTH={environment} meridian import redis://{word}@127.0.0.1:7390"
             self.assertNotIn(word, self.shell(line, code))
+        self.assertNotIn("secret", str(source("ACL", "LOG", 100)))
 
     def test_closed_connections_are_no_outage(self):
         self.sandbox()

@@ -52,19 +52,6 @@ std::string PasswordOfEnvironment() {
   return io::EnvironmentVariable("REDISCLI_AUTH").value_or("");
 }
 
-// The word in redis://WORD@host is a password. Release 0.3 read it as a user, whose password came
-// from the environment, so that reading is tried too, and first if the environment has one.
-io::redis::RedisUrl ChooseLogin(const io::redis::RedisUrl& url, const io::redis::RedisTls& tls) {
-  if (!url.has_lone_password) return url;
-  io::redis::RedisUrl first = url;
-  io::redis::RedisUrl second = url;
-  second.user = std::exchange(second.password, PasswordOfEnvironment());
-  if (!second.password.empty()) std::swap(first, second);
-  const auto link = io::redis::RedisLink::Open(first, tls);
-  const bool is_refused = !link && IsPermanent(link.error());
-  return is_refused && io::redis::RedisLink::Open(second, tls) ? second : first;
-}
-
 // Any other text may be a mistyped URL with a password, which no error may repeat.
 bool NamesDump(const TransferArguments& arguments) {
   return !arguments.exports && arguments.url.find("://") == std::string::npos &&
@@ -262,7 +249,6 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
     url = dump->url();
     url.database = arguments.dump_database;
   }
-  url = ChooseLogin(url, of_outside->tls);
   const auto outside = RedisStore::Open(*of_outside);
   if (!outside) return ExitOfTransfer(outside.error());
   const auto inside = RedisStore::Open(*of_region);

@@ -73,7 +73,6 @@ Result<RedisUrl> ParseRedisUrl(const std::string& text) {
   if (!user || !password) return NoRedisUrl("write a % in the user or password as %25");
   url.user = *user;
   url.password = *password;
-  url.has_lone_password = !has_colon && !login.empty();
   return WithPlace(std::move(url), std::string(rest.substr(at + 1)));
 }
 

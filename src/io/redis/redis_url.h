@@ -21,7 +21,6 @@ struct RedisUrl {
   std::string password{};  // Without a user and a password, nobody logs in.
   std::optional<std::uint32_t> database{};
   bool uses_tls = false;
-  bool has_lone_password = false;  // No colon stood before it, so it may be meant as a user.
 };
 
 // User and password are percent-decoded. No error repeats any part of the text, which may be
