@@ -168,7 +168,6 @@ void GatewayNode::OnLastWords(const local::LastWords& told) {
 
 void GatewayNode::FromNode(Moment now, const Message& envelope, local::RingMessage message) {
   const ProcessId from = envelope.from;
-  MERIDIAN_CHECK(from.region == options_.self.region);  // No other region speaks as a node.
   const std::uint64_t view = envelope.view;
   const NodeId node{from.number};
   heard_[node] = now.monotonic;

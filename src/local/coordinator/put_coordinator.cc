@@ -42,6 +42,15 @@ bool MustReadFirst(const crdt::Row& held, const crdt::SeenVector* seen, const Pu
   return seen == nullptr || !seen->Contains(*order.read->own);
 }
 
+// A new stamp exceeds those of the row and of the client's context (rule 7).
+crdt::Stamp StampAbove(crdt::HybridClock& clock, Moment now, const crdt::Row& held,
+                       const PutOrder& order, crdt::Stamp floor) {
+  floor = std::max({floor, held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{}});
+  const crdt::Stamp stamp = clock.Next(now.wall, floor);
+  MERIDIAN_CHECK(stamp > held.MaxStamp() || stamp.packed == UINT64_MAX);
+  return stamp;
+}
+
 // The same rows, as a stand-in is asked to keep them.
 Bytes HintOf(ByteView replicate, std::size_t needed, std::vector<NodeId> absent) {
   std::optional<Replicate> rows = UnpackIf<Replicate>(replicate);
@@ -175,10 +184,8 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   crdt::Row joined;
   if (order.observed) joined = crdt::Join(stored, std::move(order.observed->row));
   const crdt::Row& held = order.observed ? joined : stored;
-  if (replica_.minter().IsOutrunBy(place.partition, held.context)) {
-    replica_.minter().RenewAbove(place.partition, held.context);
+  if (replica_.minter().RenewIfOutrun(place.partition, held.context))
     return Refuse(order, OutcomeStatus::kNotReady);
-  }
   const crdt::SeenVector* const seen =
       place.stands_in ? nullptr : &replica_.log().Seen(place.partition);
   if (MustReadFirst(held, seen, order)) {
@@ -186,10 +193,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
     return unread_.push_back({std::move(order), deadline});
   }
   if (typed && !typed->Judge(held, order)) return EndUnchanged(order, held);
-  crdt::Stamp stamp = clock_.Next(  // rule 7
-      now.wall, std::max({held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{},
-                          typed ? typed->Floor() : crdt::Stamp{}}));
-  MERIDIAN_CHECK(stamp > held.MaxStamp() || stamp.packed == UINT64_MAX);
+  crdt::Stamp stamp = StampAbove(clock_, now, held, order, typed ? typed->Floor() : crdt::Stamp{});
   if (typed) stamp = typed->Complete(held, order, stamp);
   std::optional<crdt::Change> change = Decide(held, order, place);
   if (!change) return;

@@ -65,7 +65,7 @@ bool BatchRun::MayMintOver(const RangeDecision& decided) {
   for (const BatchWrite& write : decided.decision.writes) {
     const crdt::Context& context = decided.before[write.key].context;
     if (!replica_.minter().IsOutrunBy(partition, context)) continue;
-    if (!has_minted_) replica_.minter().RenewAbove(partition, context);
+    if (!has_minted_) replica_.minter().RenewIfOutrun(partition, context);
     return false;
   }
   return true;

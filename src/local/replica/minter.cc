@@ -88,12 +88,14 @@ bool Minter::IsOutrunBy(crdt::PartitionKey key, const crdt::Context& context) co
          (is_outrun(terms->second.plain) || is_outrun(terms->second.ordered));
 }
 
-void Minter::RenewAbove(crdt::PartitionKey key, const crdt::Context& context) {
+bool Minter::RenewIfOutrun(crdt::PartitionKey key, const crdt::Context& context) {
+  if (!IsOutrunBy(key, context)) return false;
   std::uint32_t used = 0;
   for (const crdt::Dot& entry : context.entries()) {
     if (entry.actor.IsOfSameNode(actor())) used = std::max(used, entry.actor.incarnation());
   }
   if (used <= kIncarnationTold) RenewAbove(key, used);
+  return true;
 }
 
 void Minter::Ensure(crdt::PartitionKey key, TermKind kind) {

@@ -69,8 +69,8 @@ class Minter {
   // Whether a row's context covers a dot that this node has yet to mint. Then an earlier disk has
   // used the incarnation, or a peer has sent a false row. A write over that row would be dropped.
   bool IsOutrunBy(crdt::PartitionKey key, const crdt::Context& context) const;
-  // Goes on above this node's actors in such a context, if incarnations remain there.
-  void RenewAbove(crdt::PartitionKey key, const crdt::Context& context);
+  // Returns the same, and then goes on above the context's actors, if incarnations remain there.
+  bool RenewIfOutrun(crdt::PartitionKey key, const crdt::Context& context);
   // Starts a new term unless the current one is of this kind: primaries and stand-ins keep rows in
   // different places.
   void Ensure(crdt::PartitionKey key, TermKind kind);

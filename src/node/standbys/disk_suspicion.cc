@@ -146,11 +146,7 @@ bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
   local::Minter& minter = replica_.minter();
   if (replica_.IsReadOnly()) return false;
   minter.Ensure(partition, local::TermKind::kPrimary);
-  if (minter.IsOutrunBy(partition, held->context)) {
-    minter.RenewAbove(partition, held->context);
-    return false;
-  }
-  if (!minter.MayMint(partition)) return false;
+  if (minter.RenewIfOutrun(partition, held->context) || !minter.MayMint(partition)) return false;
   // One loss needs one doubt, so none is written while a fellow may yet write its own.
   MERIDIAN_CHECK(told || !waits);
   MERIDIAN_CHECK(Abstains(home.id) && !replica_.Lacks(partition));
