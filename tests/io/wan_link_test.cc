@@ -199,6 +199,64 @@ TEST_F(WanLinkTest, ALinkThroughTheEmulatorGoesDownWithItsWireAndComesBack) {
   }
 }
 
+class MuteLinkTest : public WanLinkTest {
+ protected:
+  // The peer welcomes the gateway in this protocol, and then only its kernel answers.
+  tcp::socket Welcome(Protocol protocol) {
+    tcp::socket socket(io_);
+    bool is_accepted = false;
+    eu_holder_.async_accept(socket, [&](const auto&) { is_accepted = true; });
+    EXPECT_TRUE(RunUntil(io_, [&] { return is_accepted; }));
+    asio::write(socket, asio::buffer(Bytes{'\0', static_cast<char>(protocol)}));
+    EXPECT_TRUE(RunUntil(io_, [&] { return us_.figures().connected; }));
+    return socket;
+  }
+  void SendFor(std::chrono::seconds duration) {
+    const auto until = std::chrono::steady_clock::now() + duration;
+    while (std::chrono::steady_clock::now() < until) {
+      us_.link.Send({kUs, kEu, "beat"});
+      us_.link.Flush();
+      io_.run_for(std::chrono::milliseconds(100));
+    }
+  }
+
+  Gateway us_{io_,
+              {.system = "production",
+               .self = kUs,
+               .epoch = Epoch{1},
+               .listen = {"127.0.0.1", us_port_},
+               .peers = {{kEu, Endpoint{"127.0.0.1", eu_port_}}},
+               .mute_after = std::chrono::seconds(3)}};
+};
+
+TEST_F(MuteLinkTest, AConnectionThatConfirmsNothingIsReplaced) {
+  eu_holder_.listen();
+  ASSERT_TRUE(us_.link.Start());
+  const tcp::socket mute = Welcome(kNewestProtocol);
+  SendFor(std::chrono::seconds(3));
+  ASSERT_TRUE(RunUntil(io_, [&] { return !us_.figures().connected; }));
+  EXPECT_TRUE(us_.log.Has("it is open, but has confirmed nothing for 3 s"));
+  const tcp::socket second = Welcome(kNewestProtocol);
+  EXPECT_EQ(us_.figures().reconnects, 1U);
+}
+
+TEST_F(MuteLinkTest, AGatewayThatReadsKeepsItsConnection) {
+  const auto eu = StartEu();
+  ASSERT_TRUE(us_.link.Start());
+  ASSERT_TRUE(RunUntil(io_, [&] { return us_.figures().connected; }));
+  SendFor(std::chrono::seconds(4));
+  EXPECT_TRUE(us_.figures().connected);
+  EXPECT_EQ(us_.figures().reconnects, 0U);
+}
+
+TEST_F(MuteLinkTest, NoPulsesAreExpectedOfThePreviousProtocol) {
+  eu_holder_.listen();
+  ASSERT_TRUE(us_.link.Start());
+  const tcp::socket old = Welcome(kFirstWithPulses - 1);
+  SendFor(std::chrono::seconds(4));
+  EXPECT_TRUE(us_.figures().connected);
+}
+
 TEST_F(WanLinkTest, NothingIsKeptForAPeerThatIsAway) {
   const auto us = StartUs();
   for (int i = 0; i < 100; ++i) us->link.Send({kUs, kEu, Bytes(1000, 'x')});

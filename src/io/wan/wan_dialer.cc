@@ -53,6 +53,7 @@ void WanDialer::Stop() {
   stopped_ = true;
   error_code ignored;
   if (connection_) connection_->connector.Cancel();
+  if (connection_) connection_->watch.cancel();
   if (connection_) connection_->stream.socket().close(ignored);
   connection_.reset();
   timer_.cancel();
@@ -184,13 +185,33 @@ void WanDialer::BeginSending(const ConnectionPtr& connection) {
   log_.Write(Severity::kInfo, "wan link to " + ToString(options_.hello.to) + " at " +
                                   ToString(options_.address) + " is up, protocol " +
                                   std::to_string(figures_.protocol));
-  // Nothing is to come; this is how the connection's end is noticed while nothing is written.
+  ReadPulses(connection);
+  if (figures_.protocol >= kFirstWithPulses) WatchPulses(connection);
+}
+
+// This also notices the connection's end while nothing is written.
+void WanDialer::ReadPulses(const ConnectionPtr& connection) {
   asio::async_read(
       connection->stream, asio::buffer(&connection->answer, 1),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
         if (!IsCurrent(connection)) return;
-        Lose(error ? error.message() : "it sent unexpected data");
+        if (error) return Lose(error.message());
+        if (connection->answer != kWanPulse) return Lose("it sent unexpected data");
+        connection->awaits_pulse = connection->writing;
+        connection->unanswered_for = {};
+        ReadPulses(connection);
       });
+}
+
+void WanDialer::WatchPulses(const ConnectionPtr& connection) {
+  connection->watch.expires_after(1s);
+  connection->watch.async_wait([this, self = shared_from_this(), connection](const error_code&) {
+    if (!IsCurrent(connection)) return;
+    if (connection->awaits_pulse) connection->unanswered_for += 1s;
+    if (connection->unanswered_for < options_.mute_after) return WatchPulses(connection);
+    Lose("it is open, but has confirmed nothing for " +
+         std::to_string(options_.mute_after.count()) + " s");
+  });
 }
 
 // Plain bytes, of which so many leave the wire busy for a moment.
@@ -235,7 +256,7 @@ void WanDialer::WriteFrame() {
   figures_.plain_bytes += plain_bytes;
   if (level_.Setting() == kCheapestCompression) figures_.incompressible_bytes += plain_bytes;
   level_.OnCompressed(now, plain_bytes, connection->compressed.size());
-  connection->writing = true;
+  connection->writing = connection->awaits_pulse = true;
   WriteOn(connection);
 }
 
@@ -276,6 +297,7 @@ void WanDialer::Lose(const std::string& reason) {
   }
   if (figures_.connected && steady_clock::now() - connection_->since >= kStable) wait_ = kWaitMin;
   connection_->connector.Cancel();
+  connection_->watch.cancel();
   Abort(connection_->stream.socket());
   connection_.reset();
   figures_.connected = false;

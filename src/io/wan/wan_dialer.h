@@ -6,7 +6,8 @@
 // Under a cap frames are small and written at its pace (io/wan/byte_cap), so that a message never
 // waits long behind others. Who has much to send asks for Room first and keeps the rest.
 // The queue is bounded, and there is none while the peer is away: such messages are dropped and
-// counted, for the machines resend. Nothing but the welcome ever comes back on this connection.
+// counted, for the machines resend. Only the welcome and pulses come back on this connection, and
+// it is replaced when what it sends gets no pulse.
 //
 // Owned by a shared_ptr, for handlers under way keep it alive; Stop makes them do nothing.
 
@@ -31,6 +32,8 @@
 
 namespace meridian::io {
 
+inline constexpr std::chrono::seconds kWanMuteAfter{10};
+
 struct SendFigures {
   bool connected = false;
   Protocol protocol = 0;          // of the last connection
@@ -53,6 +56,7 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
     std::size_t queue_bytes_max = std::size_t{32} << 20;
     std::shared_ptr<ByteCap> cap = std::make_shared<ByteCap>(0);  // with others to that region
     std::optional<WanSecurity> security = {};                     // nothing: in clear
+    std::chrono::seconds mute_after = kWanMuteAfter;
   };
 
   WanDialer(asio::io_context& io, Options options, Random random, Log& log);
@@ -72,7 +76,7 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
   // they know themselves outdated when it is no longer `connection_`.
   struct Connection {
     Connection(asio::io_context& io, int level, TlsContext tls)
-        : stream(tcp::socket(io), std::move(tls)), compressor(level) {}
+        : stream(tcp::socket(io), std::move(tls)), compressor(level), watch(io) {}
 
     Connector connector;
     ByteStream stream;
@@ -85,6 +89,10 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
     ByteView compressed;
     bool writing = false;
     std::chrono::steady_clock::time_point since;  // the welcome
+    asio::steady_timer watch;
+    bool awaits_pulse = false;  // A frame has begun to leave since the last one.
+    // This counts turns of `watch`, so a stall of this process is not held against the peer.
+    std::chrono::seconds unanswered_for{};
   };
   using ConnectionPtr = std::shared_ptr<Connection>;
 
@@ -97,6 +105,8 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
   void AskWhichSystem(const ConnectionPtr& connection);
   void AskWhichProtocol(const ConnectionPtr& connection);
   void BeginSending(const ConnectionPtr& connection);
+  void ReadPulses(const ConnectionPtr& connection);
+  void WatchPulses(const ConnectionPtr& connection);
   void WriteFrame();
   void WriteOn(const ConnectionPtr& connection);
   std::size_t FrameGoal() const;

@@ -5,6 +5,7 @@
 //     acceptor -> dialer     one byte, once:         WanVerdict; after kWelcome the protocol of all
 //                                                    that follows, after kOtherSystem its own name
 //     dialer   -> acceptor   frames, for ever:       varint(length) bytes of one compressed batch
+//     acceptor -> dialer     from protocol 6 on:     kWanPulse, each second in which bytes came
 //     plain content of a batch:                      (varint(length) body)*
 //
 // All batches of a connection are one compressed stream (io/compression/zstd_stream). Lengths from
@@ -29,6 +30,10 @@ inline constexpr std::size_t kWanFrameBytesMax = std::size_t{16} << 20;   // com
 inline constexpr std::size_t kWanMessageBytesMax = std::size_t{8} << 20;  // so it fits a frame
 inline constexpr std::size_t kBatchBytesTarget = std::size_t{256} << 10;  // plain, if divisible
 inline constexpr std::size_t kBatchBytesMax = std::size_t{16} << 20;      // plain
+
+// This tells a dialer that its bytes still arrive. A proxy's kernel acknowledges them in any case.
+inline constexpr std::uint8_t kWanPulse = 0;
+inline constexpr Protocol kFirstWithPulses = 6;
 
 struct WanHello {
   ProcessId from;

@@ -52,7 +52,8 @@ void WanLink::SetPeers(const std::map<ProcessId, Endpoint>& peers) {
         .compression = options_.compression,
         .queue_bytes_max = options_.queue_bytes_max,
         .cap = CapTo(peer.region),
-        .security = options_.security};
+        .security = options_.security,
+        .mute_after = options_.mute_after};
     const auto dialer = std::make_shared<WanDialer>(io_, dial, random_.Fork(), log_);
     dialer->Require(oldest_);
     dialers_.emplace(peer, dialer);

@@ -61,6 +61,7 @@ class WanLink : public Transport, public LinkGauge {
     std::optional<WanSecurity> security = {};             // nothing: in clear
     Exposure exposure = {};
     Protocol speaks = kNewestProtocol;
+    std::chrono::seconds mute_after = kWanMuteAfter;
   };
 
   // `io` is run by the machine's thread; `inbox` and `log` must outlive this object only.

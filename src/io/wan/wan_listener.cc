@@ -20,6 +20,7 @@ using namespace std::chrono_literals;
 constexpr std::size_t kStrangersMax = 64;
 constexpr std::size_t kRefusalsRemembered = 64;
 constexpr auto kHelloLimit = 5s;
+constexpr auto kBetweenPulses = 1s;
 constexpr std::size_t kReadBytes = std::size_t{64} << 10;
 
 }  // namespace
@@ -53,6 +54,7 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
   bool TakeHello();
   bool TakeFrame();
   void Welcome(const WanHello& hello);
+  void AwaitPulse();
   void Refuse(WanVerdict verdict, const std::string& reason);
   void CloseCorrupt(const std::string& reason);
   std::string Name() const;
@@ -62,7 +64,8 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
   const std::uint64_t number_;
   std::string host_;
   ByteStream stream_;
-  asio::steady_timer timer_;  // until the hello
+  asio::steady_timer timer_;  // until the hello, and then until the next pulse
+  bool has_read_ = false;     // Bytes have come since the last pulse.
   bool closed_ = false;
   bool refused_ = false;
   std::optional<ProcessId> peer_;  // once welcomed
@@ -132,6 +135,7 @@ void WanListener::Accepted::Read() {
         if (closed_ || refused_) return;
         if (error) return Close(error.message());
         filled_ += bytes;
+        has_read_ = true;
         if (peer_) figures().bytes += bytes;
         while (Take()) {
         }
@@ -206,7 +210,22 @@ void WanListener::Accepted::Welcome(const WanHello& hello) {
   listener_->refusals_.clear();
   answer_ = {static_cast<char>(WanVerdict::kWelcome), static_cast<char>(protocol)};
   asio::async_write(stream_, asio::buffer(answer_),
-                    [self = shared_from_this()](const error_code&, std::size_t) {});
+                    [self = shared_from_this(), protocol](const error_code& error, std::size_t) {
+                      if (!error && protocol >= kFirstWithPulses) self->AwaitPulse();
+                    });
+}
+
+void WanListener::Accepted::AwaitPulse() {
+  if (closed_) return;
+  timer_.expires_after(kBetweenPulses);
+  timer_.async_wait([this, self = shared_from_this()](const error_code& error) {
+    if (error || closed_) return;
+    if (!std::exchange(has_read_, false)) return AwaitPulse();
+    asio::async_write(stream_, asio::buffer(&kWanPulse, 1),
+                      [self](const error_code& failure, std::size_t) {
+                        if (!failure) self->AwaitPulse();
+                      });
+  });
 }
 
 void WanListener::Accepted::Refuse(WanVerdict verdict, const std::string& reason) {
