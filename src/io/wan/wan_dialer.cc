@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 #include <utility>
@@ -27,9 +28,11 @@ constexpr auto kStable = 2s;  // a connection that lasted so long was no failed 
 constexpr std::size_t kSystemBytesMax = 32;
 constexpr std::size_t kQueueOverhead = 48;  // of a short message, so that a bound in bytes is one
 // How much is queued here and handed to the system, so that the wire is never idle and nothing
-// waits long. Without a cap the system says how much it takes.
+// waits long.
+constexpr auto kMeasuredRoom = 100ms;
+constexpr std::size_t kRoomBytesMin = std::size_t{32} << 10;
 constexpr std::size_t kRoomBytes = std::size_t{512} << 10;
-constexpr int kUnsentBytes = 128 << 10;
+constexpr std::size_t kUnsentBytesMax = std::size_t{128} << 10;
 constexpr auto kCappedRoom = 50ms;
 constexpr auto kCappedFrame = 20ms;
 constexpr std::size_t kCappedFrameMin = std::size_t{8} << 10;  // smaller ones compress badly
@@ -95,7 +98,6 @@ void WanDialer::Dial() {
 
 void WanDialer::ShakeHands(const ConnectionPtr& connection) {
   Tune(connection->stream.socket());
-  LimitUnsent(connection->stream.socket(), kUnsentBytes);
   connection->stream.Handshake(ByteStream::Side::kDialled, [this, self = shared_from_this(),
                                                             connection](const std::string& why) {
     if (!IsCurrent(connection)) return;
@@ -214,20 +216,33 @@ void WanDialer::WatchPulses(const ConnectionPtr& connection) {
   });
 }
 
+std::size_t WanDialer::RoomByRate() const {
+  return std::clamp(connection_->rate.BytesIn(steady_clock::now(), kMeasuredRoom), kRoomBytesMin,
+                    kRoomBytes);
+}
+
 // Plain bytes, of which so many leave the wire busy for a moment.
 std::size_t WanDialer::FrameGoal() const {
-  if (!options_.cap->is_set()) return kBatchBytesTarget;
-  return std::clamp(options_.cap->BytesIn(kCappedFrame), kCappedFrameMin, kBatchBytesTarget);
+  const std::size_t goal = std::min(RoomByRate(), kBatchBytesTarget);
+  if (!options_.cap->is_set()) return goal;
+  return std::clamp(options_.cap->BytesIn(kCappedFrame), kCappedFrameMin, goal);
+}
+
+void WanDialer::FitUnsentToRate(Connection& connection) const {
+  const std::size_t most = std::min(std::bit_floor(RoomByRate()), kUnsentBytesMax);
+  if (std::exchange(connection.unsent_max, most) != most)
+    LimitUnsent(connection.stream.socket(), static_cast<int>(most));
 }
 
 std::optional<std::size_t> WanDialer::Room() const {
   if (!figures_.connected) return std::nullopt;
-  std::size_t room = kRoomBytes;
+  std::size_t room = RoomByRate();
   if (options_.cap->is_set()) {
     // What compresses well leaves sooner.
     const std::uint64_t ratio = figures_.plain_bytes / std::max<std::uint64_t>(1, figures_.bytes);
-    room = options_.cap->BytesIn(kCappedRoom) * std::clamp<std::uint64_t>(ratio, 1, 8);
-    room = std::clamp(room, kCappedFrameMin, kRoomBytes);
+    const std::size_t capped =
+        options_.cap->BytesIn(kCappedRoom) * std::clamp<std::uint64_t>(ratio, 1, 8);
+    room = std::clamp(capped, kCappedFrameMin, room);
   }
   return room - std::min(room, figures_.queued_bytes);
 }
@@ -256,7 +271,9 @@ void WanDialer::WriteFrame() {
   figures_.plain_bytes += plain_bytes;
   if (level_.Setting() == kCheapestCompression) figures_.incompressible_bytes += plain_bytes;
   level_.OnCompressed(now, plain_bytes, connection->compressed.size());
+  connection->plain_bytes = plain_bytes;
   connection->writing = connection->awaits_pulse = true;
+  FitUnsentToRate(*connection);
   WriteOn(connection);
 }
 
@@ -285,6 +302,7 @@ void WanDialer::WriteOn(const ConnectionPtr& connection) {
                       if (!connection->compressed.empty()) return WriteOn(connection);
                       connection->writing = false;
                       level_.OnEnd(steady_clock::now());
+                      connection->rate.OnSent(steady_clock::now(), connection->plain_bytes);
                       WriteFrame();
                     });
 }

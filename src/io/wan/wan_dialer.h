@@ -3,8 +3,8 @@
 //     dial -> TLS -> hello -> welcome -> frames ... -> lost -> wait 50 ms .. 2 s -> dial
 //
 // What is queued leaves as one compressed frame; while that is being written the next one gathers.
-// Under a cap frames are small and written at its pace (io/wan/byte_cap), so that a message never
-// waits long behind others. Who has much to send asks for Room first and keeps the rest.
+// Frames follow the link's rate (io/wan/send_rate) or its cap (io/wan/byte_cap), so that a message
+// never waits long behind others. Who has much to send asks for Room first and keeps the rest.
 // The queue is bounded, and there is none while the peer is away: such messages are dropped and
 // counted, for the machines resend. Only the welcome and pulses come back on this connection, and
 // it is replaced when what it sends gets no pulse.
@@ -27,6 +27,7 @@
 #include "io/tcp/tcp.h"
 #include "io/wan/byte_cap.h"
 #include "io/wan/compression_level.h"
+#include "io/wan/send_rate.h"
 #include "io/wan/wan_frame.h"
 #include "io/wan/wan_security.h"
 
@@ -87,7 +88,10 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
     // These two are what is still to be written of a frame. The compressor owns the second.
     Bytes length;
     ByteView compressed;
+    std::size_t plain_bytes = 0;  // of that frame
     bool writing = false;
+    SendRate rate;
+    std::size_t unsent_max = 0;  // The kernel takes so much that it cannot send yet.
     std::chrono::steady_clock::time_point since;  // the welcome
     asio::steady_timer watch;
     bool awaits_pulse = false;  // A frame has begun to leave since the last one.
@@ -109,7 +113,9 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
   void WatchPulses(const ConnectionPtr& connection);
   void WriteFrame();
   void WriteOn(const ConnectionPtr& connection);
+  std::size_t RoomByRate() const;
   std::size_t FrameGoal() const;
+  void FitUnsentToRate(Connection& connection) const;
   void Lose(const std::string& reason);
   void Retry();
   bool IsCurrent(const ConnectionPtr& connection) const { return connection == connection_; }
