@@ -44,6 +44,17 @@ void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
       ->check(CLI::IsMember({"required", "optional"}))
       ->needs("--credentials")
       ->envname("MERIDIAN_REDIS_TLS");
+  CLI::Option* const key = app.add_option("--tls-key", options.external_certificate.key,
+                                          "The key of --tls-certificate, in PEM (mode 600)")
+                               ->type_name("FILE")
+                               ->envname("MERIDIAN_TLS_KEY");
+  key->needs(app.add_option("--tls-certificate", options.external_certificate.chain,
+                            "A certificate of your own with its chain, in PEM, for HTTP and Redis "
+                            "clients that ask for one of its names. It is reloaded when it changes")
+                 ->type_name("FILE")
+                 ->needs("--credentials")
+                 ->needs(key)
+                 ->envname("MERIDIAN_TLS_CERTIFICATE"));
   app.add_option("--revoke-token", options.revoked_at_start,
                  "Revoke the access token with this id before any client is served")
       ->type_name("ID")
@@ -77,7 +88,7 @@ Result<Security> Security::Of(const KeyOptions& options, const std::string& syst
     security.signer = std::move(*signer);
     return security;
   }
-  auto credentials = io::LiveCredentials::Open(options.credentials);
+  auto credentials = io::LiveCredentials::Open(options.credentials, options.external_certificate);
   if (!credentials) return credentials.failure();
   const io::Credentials& now = (*credentials)->now();
   if (now.name != process || now.system != system) {

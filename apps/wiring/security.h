@@ -23,6 +23,7 @@ namespace meridian::apps {
 
 struct KeyOptions {
   std::string credentials;
+  io::CertificatePaths external_certificate;
   std::string secret;
   std::vector<std::string> trusted;
   std::optional<std::string> redis_password_source;

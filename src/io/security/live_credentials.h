@@ -12,6 +12,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -23,10 +24,17 @@
 
 namespace meridian::io {
 
+// The files of an ExternalCertificate. Both are empty if there is none.
+struct CertificatePaths {
+  std::string chain{};
+  std::string key{};
+};
+
 class LiveCredentials {
  public:
   // kInvalidArgument when the file is not that of a process.
-  static Result<std::unique_ptr<LiveCredentials>> Open(const std::string& path);
+  static Result<std::unique_ptr<LiveCredentials>> Open(const std::string& path,
+                                                       CertificatePaths external = {});
 
   const Credentials& now() const { return now_; }
   TlsContext tls(TlsPeer peer) const {
@@ -38,7 +46,8 @@ class LiveCredentials {
   // When the first of its certificates ends.
   std::chrono::sys_seconds ends_at() const { return ends_at_; }
 
-  // Whether others are in force now. An error, with the file's name, leaves all as it was.
+  // Whether others are in force now. An error, with the file's name, leaves all as it was. A new
+  // external certificate is taken up too, but concerns nobody else.
   Result<bool> Refresh();
 
  private:
@@ -48,10 +57,14 @@ class LiveCredentials {
     std::unique_ptr<TokenChecker> tokens;
   };
 
-  LiveCredentials(std::string path) : path_(std::move(path)) {}
-  Result<Done> Use(Credentials credentials);
+  LiveCredentials(std::string path, CertificatePaths external)
+      : path_(std::move(path)), external_paths_(std::move(external)) {}
+  Result<Done> RefreshExternal();
+  Result<Done> Use(Credentials credentials, std::optional<ExternalCertificate> external);
 
   const std::string path_;
+  const CertificatePaths external_paths_;
+  std::optional<ExternalCertificate> external_;
   Credentials now_;
   Published<InUse> in_use_;
   Published<std::set<std::string>> revoked_;

@@ -1,5 +1,7 @@
 #include "io/security/tls.h"
 
+#include <openssl/x509v3.h>
+
 #include "io/security/certificate.h"
 #include "io/security/openssl_objects.h"
 
@@ -24,12 +26,60 @@ bool Present(SSL_CTX* context, const Credentials& credentials) {
          SSL_CTX_use_PrivateKey(context, key.get()) == 1 && SSL_CTX_check_private_key(context) == 1;
 }
 
+// The health checks of some load balancers speak nothing later than 1.2.
+void ChooseVersions(SSL_CTX* context, TlsPeer peer) {
+  SSL_CTX_set_min_proto_version(context,
+                                peer == TlsPeer::kClient ? TLS1_2_VERSION : TLS1_3_VERSION);
+  SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20");
+  SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
+}
+
+bool HasName(SSL_CTX* context, const char* name) {
+  return X509_check_host(SSL_CTX_get0_certificate(context), name, 0, 0, nullptr) == 1;
+}
+
+int ChooseCertificate(SSL* connection, int*, void* external) {
+  const char* const name = SSL_get_servername(connection, TLSEXT_NAMETYPE_host_name);
+  auto* const other = static_cast<SSL_CTX*>(external);
+  if (name != nullptr && HasName(other, name) && !HasName(SSL_get_SSL_CTX(connection), name))
+    SSL_set_SSL_CTX(connection, other);
+  return SSL_TLSEXT_ERR_OK;
+}
+
 }  // namespace
+
+Result<TlsContext> MakeClientTls(const Credentials& credentials,
+                                 const ExternalCertificate& external) {
+  struct Both {
+    TlsContext own;
+    ssl::context other{ssl::context::tls};
+  };
+  Result<TlsContext> own = MakeTls(credentials, TlsPeer::kClient);
+  if (!own) return own;
+  const auto both = std::make_shared<Both>();
+  both->own = std::move(*own);
+  SSL_CTX* const other = both->other.native_handle();
+  ChooseVersions(other, TlsPeer::kClient);
+  // OpenSSL would otherwise ask the terminal for the password of an encrypted key.
+  both->other.set_password_callback([](std::size_t, auto) { return std::string(); });
+  boost::system::error_code error;
+  both->other.use_certificate_chain(boost::asio::buffer(external.chain), error);
+  if (error) return Fail(ErrorCode::kInvalidArgument, "--tls-certificate holds no PEM certificate");
+  both->other.use_private_key(boost::asio::buffer(external.key), ssl::context::pem, error);
+  if (error || SSL_CTX_check_private_key(other) != 1) {
+    ERR_clear_error();
+    return Fail(ErrorCode::kInvalidArgument,
+                "--tls-key is not the key of --tls-certificate, in PEM and without a password");
+  }
+  SSL_CTX_set_tlsext_servername_callback(both->own->native_handle(), ChooseCertificate);
+  SSL_CTX_set_tlsext_servername_arg(both->own->native_handle(), other);
+  return TlsContext(both, both->own.get());
+}
 
 Result<TlsContext> MakeTls(const Credentials& credentials, TlsPeer peer) {
   auto tls = std::make_shared<ssl::context>(ssl::context::tls);
   SSL_CTX* const context = tls->native_handle();
-  SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+  ChooseVersions(context, peer);
   if (!Trust(context, credentials.authorities) || !Present(context, credentials)) {
     return Fail(ErrorCode::kInvalidArgument,
                 "its certificate, key or CA cannot be used: " + OpensslError());

@@ -1,4 +1,4 @@
-// TLS 1.3 for a process: what its connections are shaken hands with.
+// TLS for a process: what its connections are shaken hands with. Gateways speak only 1.3.
 //
 //     const auto tls = MakeTls(credentials, TlsPeer::kGateway);   both sides show a certificate
 //     ... after the handshake: PeerOf(stream.native_handle())     {"shop", "eu-west-gw-1"}
@@ -24,8 +24,20 @@ enum class TlsPeer {
   kClient,   // shows none: its access token says who it is
 };
 
+// A certificate with its chain, and its key, in PEM. The operator has them from another CA.
+struct ExternalCertificate {
+  Bytes chain;
+  Bytes key;
+
+  friend bool operator==(const ExternalCertificate&, const ExternalCertificate&) = default;
+};
+
 // kInvalidArgument when certificate and key are damaged, or do not belong together.
 Result<TlsContext> MakeTls(const Credentials& credentials, TlsPeer peer);
+// A client gets the external certificate if it asks for a name that only that one has. The command
+// line and other nodes trust only the system's CA, so the names of the topology keep theirs.
+Result<TlsContext> MakeClientTls(const Credentials& credentials,
+                                 const ExternalCertificate& external);
 
 struct PeerName {
   std::string system;
