@@ -118,6 +118,20 @@ TEST(HttpServerTest, AClientThatStallsIsClosed) {
   EXPECT_TRUE(Eventually([&] { return node.connections() == 0; }));
 }
 
+TEST(HttpServerTest, AConnectionMayRestBetweenRequestsButNotWithinOne) {
+  FakeNode node({.idle_timeout = milliseconds(500)});
+  RawClient resting(node.port());
+  resting.Send(Get("/kv/a"));
+  EXPECT_EQ(resting.Read().status, 404);
+  RawClient stalling(node.port());
+  stalling.Send(Get("/kv/a"));
+  EXPECT_EQ(stalling.Read().status, 404);
+  stalling.Send("GET /kv/a HT");
+  EXPECT_TRUE(stalling.Ends());
+  resting.Send(Get("/kv/a"));
+  EXPECT_EQ(resting.Read().status, 404);
+}
+
 TEST(HttpServerTest, ABodyThatIsTooLargeIsRefusedBeforeItIsRead) {
   FakeNode node({.value_bytes_max = 10'000, .file_bytes_max = 1 << 20});
   RawClient client(node.port());

@@ -334,8 +334,9 @@ TEST_F(CappedLinkTest, AMessageNeverWaitsLongBehindTheOthers) {
 }
 
 TEST_F(CappedLinkTest, ACapChangesOnTheSameConnectionAndFallsBackToTheOption) {
+  us_->link.SetCap(kEu.region, 2 * kBytesPerSecond);
   const std::size_t room = us_->link.RoomTo(kEu).value_or(0);
-  us_->link.SetCap(kEu.region, 16 * kBytesPerSecond);
+  us_->link.SetCap(kEu.region, 4 * kBytesPerSecond);
   EXPECT_EQ(us_->link.RoomTo(kEu), 2 * room);
   FillUntilSent(kBytesPerSecond / 10);
   us_->link.SetCap(kEu.region, 0);

@@ -67,6 +67,10 @@ containers:
       {{- else }}
       - {name: wan, containerPort: 7129}
       {{- end }}
+    {{- /* The pod serves on until the proxies and load balancers have dropped its address. */}}
+    lifecycle:
+      preStop:
+        exec: {command: [sleep, "10"]}
     {{- /* Opening or salvaging a large disk can take long. */}}
     startupProbe:
       httpGet: {scheme: HTTPS, port: http, path: /health}

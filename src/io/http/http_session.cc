@@ -178,7 +178,8 @@ void HttpSession::Enter(State state, std::chrono::milliseconds limit) {
 }
 
 void HttpSession::ReadHeader() {
-  Enter(State::kReading, shared_->options.idle_timeout);
+  const HttpOptions& options = shared_->options;
+  Enter(State::kReading, keep_alive_ ? options.keep_alive_timeout : options.idle_timeout);
   version_ = 11;
   keep_alive_ = false;  // until a whole request says otherwise
   head_ = false;
@@ -205,6 +206,7 @@ void HttpSession::AwaitRequestLine() {
                                      self->AwaitRequestLine();
                                    });
   }
+  Enter(State::kReading, shared_->options.idle_timeout);
   http::async_read_header(
       stream_, buffer_, *parser_,
       [self = shared_from_this()](Code error, std::size_t) { self->OnHeader(error); });

@@ -51,8 +51,11 @@ struct HttpOptions {
   std::size_t requests_max = 1024;  // at the machine at once
   // Of all bodies together: requests while they are read, answers while they are written.
   std::size_t bodies_bytes_max = std::size_t{64} << 20;
-  std::chrono::milliseconds idle_timeout{60'000};  // for the next request, whole, and for writing
-  std::chrono::milliseconds timeout_max{60'000};   // the longest Timeout-Ms
+  std::chrono::milliseconds idle_timeout{60'000};  // for a request, whole, and for writing
+  // Between two requests. Load balancers keep a connection for up to 600 s, and answer 502 if it is
+  // closed just as they reuse it.
+  std::chrono::milliseconds keep_alive_timeout{660'000};
+  std::chrono::milliseconds timeout_max{60'000};  // the longest Timeout-Ms
   // How long past the request's own timeout the machine may take to say so.
   std::chrono::milliseconds answer_grace{5'000};
   std::chrono::milliseconds linger{2'000};
