@@ -21,6 +21,7 @@ Stamp Stamp::Of(WallTime wall) {
 }
 
 Stamp HybridClock::Next(WallTime now, Stamp floor) {
+  if (last_.wall() > now + 2 * drift_max_) last_ = {};
   const Stamp ours = std::max(Stamp::Of(now), Above(last_));
   if (floor < ours) return last_ = ours;
   const Stamp above = Above(floor);

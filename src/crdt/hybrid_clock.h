@@ -1,7 +1,8 @@
 // Stamps that follow causality as well as the wall clock: 48 bits of milliseconds, 16 of count.
 //
 //     wall 12:00:00.005            -> 12:00:00.005|0
-//     wall steps back to 11:59     -> 12:00:00.005|1    never backwards in one process
+//     wall steps back to 11:59:59  -> 12:00:00.005|1    a small step is waited out
+//     wall steps back to 11:00     -> 11:00:00.000|0    the clock was ahead, and is set right
 //     the row holds 12:07:00.000|3 -> 12:07:00.000|4    rule 7: above everything it replaces
 //
 // A stamp from a clock that is far ahead is exceeded on its own row only; it does not drag this
@@ -36,8 +37,8 @@ class HybridClock {
   // `drift_max`: how far past the wall clock a stamp may pull this clock.
   explicit HybridClock(Duration drift_max) : drift_max_(drift_max) {}
 
-  // The stamp of a mutation minted now, above `floor` and, unless the floor is past the drift
-  // bound, above every stamp given before.
+  // The stamp of a mutation minted now, above `floor`. It is above every stamp given before, unless
+  // that had a floor past the drift bound, or the wall clock has gone back by more than the bound.
   Stamp Next(WallTime now, Stamp floor);
 
  private:

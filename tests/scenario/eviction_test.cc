@@ -116,6 +116,17 @@ TEST(EvictionTest, TheOldestGoFirstUnlessTheyAreRead) {
   EXPECT_EQ(cache.Say(1, "EXISTS 400 450 499"), "3");
 }
 
+TEST(EvictionTest, KeysFromAClockThatWasAheadPushNoNewerOnesOut) {
+  SimulatedCache cache(SimulatedCache::WithCache({.nodes = 1, .n = 1, .regions = 1, .pair_n = 1}));
+  cache.s.StepClock(cache.NodeOf(1), std::chrono::hours(24));
+  cache.Write(300);
+  cache.s.StepClock(cache.NodeOf(1), -std::chrono::hours(24));
+  cache.Write(150);
+  cache.s.RunFor(seconds(5));
+  EXPECT_EQ(cache.Say(1, "EXISTS 300 340 380 420 449"), "5");
+  EXPECT_LT(cache.Fullness({1}), 1.3);
+}
+
 TEST(EvictionTest, NeitherOverwritesNorAFullDiskEvict) {
   SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
   for (int round = 0; round < 5; ++round, cache.written = 0) cache.Write(150);

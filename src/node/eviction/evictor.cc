@@ -12,6 +12,7 @@ constexpr Duration kBetweenEvictionPlans = std::chrono::seconds(1);
 constexpr Duration kBetweenEvictionSteps = std::chrono::milliseconds(1);
 constexpr Duration kEvictionTimeout = std::chrono::seconds(5);
 constexpr Duration kAfterFailedEviction = std::chrono::seconds(1);
+constexpr Duration kStampsAheadMax = std::chrono::seconds(10);
 // A plan is made early once this part of the budget has been written.
 constexpr std::uint64_t kPlansPerBudget = 50;
 // A plan visits this part of the partitions, and then the cutoff is worked out again.
@@ -21,6 +22,12 @@ constexpr std::size_t kRowsWorthASeekOfAScan = 16;
 
 std::uint64_t PercentOf(std::uint64_t percent, std::uint64_t bytes) {
   return bytes / 100 * percent;
+}
+
+// Keys from a clock that was ahead would otherwise push all newer ones out. They become the oldest,
+// and keep their order, because it may be this node's clock that is behind.
+std::uint64_t AgeOrderOf(Moment now, crdt::Stamp written) {
+  return written.wall() > now.wall + kStampsAheadMax ? written.packed >> 8 : written.packed;
 }
 
 }  // namespace
@@ -152,7 +159,8 @@ void Evictor::Judge(Moment now, Visit& visit, const CacheScan::Key& key) {
   if (is_still_due_.contains(token) || ring_.topology().FindNamespace(key.name.space) == nullptr)
     return;
   Cache& cache = caches_.at(visit.partition.placement);
-  if (key.written.packed >= cache.cutoff) return visit.kept.Add(key.written.packed, key.bytes);
+  const std::uint64_t written = AgeOrderOf(now, key.written);
+  if (written >= cache.cutoff) return visit.kept.Add(written, key.bytes);
   const Use& use = uses_[token.value % uses_.size()];
   const bool is_spared =
       use.token == token && use.time >= cache.cutoff &&

@@ -46,10 +46,18 @@ TEST(HybridClockTest, CountsWithinOneMillisecond) {
   EXPECT_EQ(clock.Next(kNoon, {}), At(kNoon, 2));
 }
 
-TEST(HybridClockTest, DoesNotGoBackWhenTheWallClockDoes) {
+TEST(HybridClockTest, WaitsOutASmallStepBackOfTheWallClock) {
   HybridClock clock(kDriftMax);
   EXPECT_EQ(clock.Next(kNoon, {}), At(kNoon, 0));
-  EXPECT_EQ(clock.Next(kNoon - hours(1), {}), At(kNoon, 1));
+  EXPECT_EQ(clock.Next(kNoon - kDriftMax, {}), At(kNoon, 1));
+}
+
+TEST(HybridClockTest, AClockThatIsSetRightLeavesOnlyItsOwnRowsAhead) {
+  HybridClock clock(kDriftMax);
+  const Stamp ahead = clock.Next(kNoon + hours(24), {});
+  EXPECT_EQ(clock.Next(kNoon, {}), At(kNoon, 0));
+  EXPECT_GT(clock.Next(kNoon, ahead), ahead);
+  EXPECT_EQ(clock.Next(kNoon, {}), At(kNoon, 1));
 }
 
 TEST(HybridClockTest, AFloorWithinTheDriftPullsTheClockAlong) {
