@@ -116,6 +116,32 @@ TEST(EvictionTest, TheOldestGoFirstUnlessTheyAreRead) {
   EXPECT_EQ(cache.Say(1, "EXISTS 400 450 499"), "3");
 }
 
+TEST(EvictionTest, AKeyStaysWhileCommandsThatMayWriteUseIt) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
+  for (const char* key : {"renewed", "scripted", "unchanged", "unused"})
+    cache.Say(1, std::string("HSET ") + key + " field value");
+  for (int round = 0; round < 10; ++round) {
+    cache.Write(50);
+    cache.Say(1, "EXPIRE renewed 3600");
+    cache.Send(cache.NodeOf(1), {{"EVAL", "return redis.call('hlen', KEYS[1])", "1", "scripted"}});
+    cache.Say(1, "HSETNX unchanged field other");
+  }
+  EXPECT_EQ(cache.Say(1, "EXISTS unused"), "0");
+  EXPECT_EQ(cache.Say(1, "EXISTS renewed scripted unchanged"), "3");
+}
+
+TEST(EvictionTest, ATtlThatOneRegionRenewsKeepsItsKeyInAll) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 2}));
+  cache.Say(1, "HSET session field value");
+  for (int round = 0; round < 10; ++round) {
+    cache.Write(50);
+    cache.Say(1, "EXPIRE session 3600");
+    cache.s.RunFor(seconds(1));
+  }
+  EXPECT_EQ(cache.Say(2, "EXISTS 0"), "0");
+  EXPECT_EQ(cache.Say(2, "EXISTS session"), "1");
+}
+
 TEST(EvictionTest, KeysFromAClockThatWasAheadPushNoNewerOnesOut) {
   SimulatedCache cache(SimulatedCache::WithCache({.nodes = 1, .n = 1, .regions = 1, .pair_n = 1}));
   cache.s.StepClock(cache.NodeOf(1), std::chrono::hours(24));

@@ -44,14 +44,18 @@ std::size_t CacheScan::Advance(const Turn& turn, const topology::Topology& topol
 void CacheScan::Take(const Entry& entry) {
   const ByteView element = entry.key.substr(start_.size());
   const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
-  if (!row || !view_.Add(element, *row)) return;
+  if (!row) return;
+  if (crdt::KindOfLife(element)) header_written_ = std::max(header_written_, row->MaxStamp());
+  if (!view_.Add(element, *row)) return;
   key_.bytes += LiveBytesOf(element, *row);
   key_.written = std::max(key_.written, row->MaxStamp());
 }
 
 void CacheScan::Close(std::vector<Key>& keys) {
+  const crdt::Stamp header_written = std::exchange(header_written_, {});
   if (key_.written == crdt::Stamp{}) return;
   Key key = std::exchange(key_, {});
+  key.written = std::max(key.written, header_written);
   Result<crdt::RowKey> name = crdt::ParseStorageKey(start_);
   if (!name) return;
   key.bytes += name->key.size();

@@ -41,6 +41,7 @@ class CacheScan {
   bool has_ended_ = false;
   Bytes start_;  // The rows of the open key begin with this.
   Key key_;
+  crdt::Stamp header_written_;  // A renewed TTL counts as a write.
   types::KeyView view_;
 };
 

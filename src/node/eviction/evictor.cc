@@ -17,7 +17,6 @@ constexpr Duration kStampsAheadMax = std::chrono::seconds(10);
 constexpr std::uint64_t kPlansPerBudget = 50;
 // A plan visits this part of the partitions, and then the cutoff is worked out again.
 constexpr std::size_t kPlansPerPass = 8;
-constexpr std::size_t kUsesRemembered = std::size_t{1} << 15;
 constexpr std::size_t kRowsWorthASeekOfAScan = 16;
 
 std::uint64_t PercentOf(std::uint64_t percent, std::uint64_t bytes) {
@@ -46,11 +45,10 @@ Evictor::Evictor(EvictionOptions options, local::Replica& replica, local::Orderi
 void Evictor::OnRequest(Moment now, const KeyRequest& request) {
   if (!caches_.contains(request.partition.placement)) return;
   const auto note = [&](Token token) {
-    uses_[token.value % uses_.size()] = {token, crdt::Stamp::Of(now.wall).packed};
+    uses_.Note(token, crdt::Stamp::Of(now.wall).packed);
     if (const auto due = is_still_due_.find(token); due != is_still_due_.end()) due->second = false;
   };
-  // A write leaves its own timestamp, and would only displace the reads that are remembered.
-  if (api::CanChangeData(request.command)) return;
+  // Whatever may write counts too, because it may turn out only to read.
   note(request.row.token());
   if (const auto* const step = api::WriteIn<api::Transact>(request.command)) {
     for (const Bytes& key : step->more_keys) note(TokenOf(request.row.space, key));
@@ -63,6 +61,7 @@ void Evictor::OnValue(crdt::PartitionKey partition, Token token, const crdt::Row
   const auto at = caches_.find(partition.placement);
   if (at == caches_.end() || std::ranges::none_of(row.versions, &crdt::Version::HasClientValue))
     return;
+  uses_.OnWritten(token, row.MaxStamp().packed);
   Cache& cache = at->second;
   const std::uint64_t bytes = key.key.size() + LiveBytesOf(key.element, row);
   cache.shares[partition.partition].written_bytes += bytes;
@@ -95,7 +94,6 @@ bool Evictor::MayEvict(Moment now, crdt::PartitionKey partition) const {
 }
 
 void Evictor::Plan(Moment now, const topology::Placement& placement) {
-  uses_.resize(kUsesRemembered);
   Cache& cache = caches_[placement.id];
   cache = {.shares = std::move(cache.shares), .evicted_keys = cache.evicted_keys};
   std::vector<std::pair<std::uint64_t, PartitionId>> gains;
@@ -161,14 +159,14 @@ void Evictor::Judge(Moment now, Visit& visit, const CacheScan::Key& key) {
   Cache& cache = caches_.at(visit.partition.placement);
   const std::uint64_t written = AgeOrderOf(now, key.written);
   if (written >= cache.cutoff) return visit.kept.Add(written, key.bytes);
-  const Use& use = uses_[token.value % uses_.size()];
+  const std::uint64_t used = uses_.LastOf(token);
   const bool is_spared =
-      use.token == token && use.time >= cache.cutoff &&
+      used >= cache.cutoff &&
       cache.spared_bytes + key.bytes <= PercentOf(options_.spared_percent, cache.budget_bytes);
   if (!is_spared) return Evict(now, {visit.partition, token, key.bytes}, key);
   cache.spared_bytes += key.bytes;
   cache.shares[visit.partition.partition].spared_bytes += key.bytes;
-  visit.kept.Add(use.time, key.bytes);
+  visit.kept.Add(used, key.bytes);
 }
 
 // A write that comes earlier in the delete's own batch has not reached the replica yet.

@@ -20,6 +20,7 @@
 #include "local/ordered/ordering.h"
 #include "node/eviction/age_histogram.h"
 #include "node/eviction/cache_scan.h"
+#include "node/eviction/recent_uses.h"
 #include "node/requests/eviction_options.h"
 #include "node/requests/key_request.h"
 #include "node/requests/tickets.h"
@@ -74,10 +75,6 @@ class Evictor {
     Token token;
     std::uint64_t bytes = 0;
   };
-  struct Use {
-    Token token{};
-    std::uint64_t time = 0;
-  };
 
   void OnValue(crdt::PartitionKey partition, Token token, const crdt::RowKey& key,
                const crdt::Row& row);
@@ -102,7 +99,7 @@ class Evictor {
   ReadGate gate_;
   std::map<std::uint64_t, Victim> victims_;  // These are keyed by the tickets of their deletes.
   std::map<Token, bool> is_still_due_;       // A victim that is used meanwhile stays.
-  std::vector<Use> uses_;                    // Each token has one place here, which others share.
+  RecentUses uses_;
   Instant next_{};
   std::uint64_t evicted_keys_ = 0;
 };
