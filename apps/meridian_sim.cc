@@ -112,6 +112,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-health", sim::Plant::kHideHealth},
     {"hide-problems", sim::Plant::kHideProblems},
     {"unfit-standbys", sim::Plant::kUnfitStandbys},
+    {"trust-hearing", sim::Plant::kTrustHearing},
     {"need-no-dots", sim::Plant::kNeedNoDots},
     {"need-no-entries", sim::Plant::kNeedNoEntries},
     {"fresh-standbys", sim::Plant::kFreshStandbys},

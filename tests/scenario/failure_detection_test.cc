@@ -67,6 +67,46 @@ TEST_P(FailureDetectionTest, ACutOfOneDirectionBetweenTwoKillsNobody) {
   EXPECT_EQ(world.TakeVerdicts(PeerState::kDown), 0U);
 }
 
+TEST_P(FailureDetectionTest, WhoHearsNobodyIsDownForAllAsSoonAsADeadNode) {
+  for (const std::uint32_t nodes : {3U, 5U, 15U}) {
+    DetectionWorld world(nodes, GetParam());
+    Settle(world);
+    for (std::uint32_t other = 1; other <= nodes; ++other) world.Cut(other, 2);
+    const auto is_down = [&] { return world.CountWhoSay(2, PeerState::kDown) == nodes - 1; };
+    EXPECT_TRUE(world.RunUntil(is_down, nodes == 3 ? 7s : 12s)) << nodes << " nodes";
+    world.RunFor(30s);
+    EXPECT_TRUE(is_down()) << nodes << " nodes";
+    EXPECT_TRUE(world.detector(2).HearsNobody());
+    EXPECT_FALSE(world.detector(1).HearsNobody() || world.detector(1).GetsNoAnswers());
+  }
+}
+
+TEST_P(FailureDetectionTest, WhoCannotSendFindsThatOutAndRecovers) {
+  for (const std::uint32_t nodes : {3U, 5U, 15U}) {
+    DetectionWorld world(nodes, GetParam());
+    Settle(world);
+    for (std::uint32_t other = 1; other <= nodes; ++other) world.Cut(2, other);
+    EXPECT_TRUE(world.RunUntil([&] { return world.detector(2).GetsNoAnswers(); }, 12s)) << nodes;
+    world.RunFor(30s);
+    EXPECT_TRUE(world.detector(2).GetsNoAnswers()) << nodes << " nodes";
+    EXPECT_FALSE(world.detector(1).HearsNobody() || world.detector(1).GetsNoAnswers());
+    world.HealAll();
+    world.RunFor(5s);
+    EXPECT_FALSE(world.detector(2).GetsNoAnswers()) << nodes << " nodes";
+    EXPECT_EQ(world.CountWhoSay(2, PeerState::kAlive), nodes - 1);
+  }
+}
+
+TEST_P(FailureDetectionTest, NoHealthyNodeTakesItselfForCutOff) {
+  for (const std::uint32_t nodes : {1U, 2U, 3U, 30U}) {
+    DetectionWorld world(nodes, GetParam(), 0.1);
+    const auto is_cut_off = [&] {
+      return world.detector(1).HearsNobody() || world.detector(1).GetsNoAnswers();
+    };
+    EXPECT_FALSE(world.RunUntil(is_cut_off, 60s)) << nodes << " nodes";
+  }
+}
+
 TEST_P(FailureDetectionTest, WhoHearsNobodyConvincesNobody) {
   DetectionWorld world(5, GetParam());
   Settle(world);

@@ -43,6 +43,10 @@ TEST(PlantedBugsInOutagesTest, AStatusThatSaysNothingIsFound) {
   EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: "));
 }
 
+TEST(PlantedBugsInOutagesTest, ANodeThatMissesItsOneWayFaultIsFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kTrustHearing, "untold: "));
+}
+
 TEST(PlantedBugsInOutagesTest, AHomeThatStaysOnALowDiskIsFound) {
   EXPECT_TRUE(IsFoundInOutages(Plant::kUnfitStandbys, "stopped: the home's writes"));
 }

@@ -46,7 +46,7 @@ void FailureDetector::Start(Moment now, Actor actor) {
   random_ = Random(actor.packed);
   probes_.Start(FirstIdOf(actor));
   FollowView(now);
-  next_check_ = next_beat_ = now.monotonic;
+  next_check_ = next_beat_ = heard_at_ = gossip_at_ = now.monotonic;
 }
 
 void FailureDetector::Leave(Moment) {
@@ -66,9 +66,38 @@ void FailureDetector::SetHealth(Health health) {
 }
 
 void FailureDetector::Heard(Moment now, NodeId node) {
-  if (const auto peer = peers_.find(node); peer != peers_.end()) {
-    peer->second.phi.Heard(now.monotonic);
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end()) return;
+  peer->second.phi.Heard(now.monotonic);
+  heard_at_ = now.monotonic;
+  if (HearsNobody()) JudgeHearing(now.monotonic);
+}
+
+void FailureDetector::JudgeHearing(Instant now) {
+  if (peers_.empty() || !ring_.HasNode(own_.node)) {
+    heard_at_ = now;
+    unanswered_for_ = {};
   }
+  const bool hears_nobody = now - heard_at_ >= options_.cut_off_after;
+  if (hears_nobody == HearsNobody()) return;
+  own_.state = hears_nobody ? PeerState::kDown : PeerState::kAlive;
+  if (!hears_nobody) ++own_.term;
+  unanswered_for_ = {};
+  Spread();
+}
+
+// Gossip that wants no answer is one. In a small ring it is seldom needed, but there every peer
+// tells this node of its own heartbeats.
+void FailureDetector::JudgeSending(Instant now, const LiveGossip& gossip) {
+  const Duration gap = now - std::exchange(gossip_at_, now);
+  if (gap <= 2 * options_.beat) unanswered_for_ += gap;
+  if (!gossip.wants_answer) unanswered_for_ = {};
+  const auto told = std::ranges::find(gossip.entries, own_.node, &LiveEntry::node);
+  if (told == gossip.entries.end() || told->term > own_.term) return;
+  const std::pair echo(told->term, told->beat);
+  if (echo <= echoed_) return;
+  echoed_ = echo;
+  unanswered_for_ = {};
 }
 
 void FailureDetector::OnPingFor(Moment now, NodeId from, const PingFor& ask) {
@@ -89,10 +118,12 @@ void FailureDetector::Tick(Moment now) {
   if (now.monotonic < next_check_) return;
   next_check_ = now.monotonic + options_.beat / kChecksABeat;
   for (auto& [node, peer] : peers_) Judge(now, node, peer);
+  JudgeHearing(now.monotonic);
   if (now.monotonic < next_beat_) return;
   // A little early rather than half a beat late.
   next_beat_ = now.monotonic + options_.beat - options_.beat / 20;
-  ++own_.beat;
+  // Peers that get a fresh heartbeat by way of others would not believe that this node is down.
+  if (!HearsNobody()) ++own_.beat;
   Spread();
 }
 
@@ -107,6 +138,7 @@ void FailureDetector::NoticeOwnDelay(Instant now) {
   ++counters_.late_turns;
   punctual_ = 0;
   if (late > options_.beat / 2) BlameSelf();
+  heard_at_ = std::min(heard_at_ + late, now);
   for (auto& [node, peer] : peers_) {
     peer.phi.Excuse(late, now);
     peer.suspected_at += late;
@@ -174,8 +206,15 @@ void FailureDetector::Become(Instant now, Peer& peer, PeerState state) {
 
 void FailureDetector::OnGossip(Moment now, NodeId from, const LiveGossip& gossip) {
   if (!HasStarted() || !peers_.contains(from)) return;
+  JudgeSending(now.monotonic, gossip);
+  // A node that hears nobody takes everybody for dead.
+  const bool is_deaf = std::ranges::any_of(gossip.entries, [&](const LiveEntry& entry) {
+    return entry.node == from && entry.state == PeerState::kDown;
+  });
   bool refuted = false;
-  for (const LiveEntry& entry : gossip.entries) refuted = Merge(now, from, entry) || refuted;
+  for (const LiveEntry& entry : gossip.entries) {
+    if (!is_deaf || entry.node == from) refuted = Merge(now, from, entry) || refuted;
+  }
   if (own_.state == PeerState::kLeft) return;
   if (refuted) {
     Tell(from, false);
@@ -218,10 +257,10 @@ bool FailureDetector::Merge(Moment now, NodeId from, const LiveEntry& entry) {
 
 void FailureDetector::MergeState(Moment now, NodeId from, Peer& peer, const LiveEntry& entry) {
   if (entry.state > peer.entry.state) {
-    const bool is_goodbye = entry.state == PeerState::kLeft;
-    if (is_goodbye || peer.phi.Phi(now.monotonic) >= options_.phi_believe) {
+    const bool is_own_word = entry.state == PeerState::kLeft || from == entry.node;
+    if (is_own_word || peer.phi.Phi(now.monotonic) >= options_.phi_believe) {
       Become(now.monotonic, peer, entry.state);
-    } else if (from != entry.node) {
+    } else {
       // We have heard it ourselves. It shall know what is said of it.
       turn_.Send(ring_.Process(entry.node), Pack(LiveGossip{false, {entry}}));
       return;
@@ -322,6 +361,12 @@ std::vector<PeerView> FailureDetector::View(Instant now) const {
 }
 
 void FailureDetector::Describe(Moment now, api::Report& report) const {
+  if (HearsNobody() || GetsNoAnswers()) {
+    report.Problem("peers", ring_.topology().NameOf(ring_.self()) +
+                                (HearsNobody() ? " hears no other node of its region"
+                                               : " hears other nodes, but reaches none of them") +
+                                ": docs/runbooks/a-node-is-down.md");
+  }
   report.Show({"slowness"}, slowness_);
   report.Gauge("slowness",
                "Local health score, from 0 (on time) to 4 (too slow to monitor peers reliably).",

@@ -11,6 +11,10 @@
 // whose own turns are late does not count that time against its peers, and accuses more slowly. The
 // detector never removes a node. Sources: Das et al., "SWIM", 2002; Dadgar et al., "Lifeguard",
 // 2017.
+//
+// Hearing a peer is not reaching it, so a node also judges its own links. One that hears nobody
+// says that it is down, since its peers still hear it. One that hears gossip but is never answered
+// cannot send, and its peers find that by its silence.
 
 #pragma once
 
@@ -37,7 +41,8 @@ struct FailureDetectorOptions {
   Duration probe_timeout = std::chrono::milliseconds(900);
   Duration suspicion_min = std::chrono::seconds(2);  // when two others have found it silent, too
   Duration suspicion_max = std::chrono::seconds(4);
-  Duration start_grace = std::chrono::seconds(5);  // of peers that were never heard
+  Duration start_grace = std::chrono::seconds(5);    // of peers that were never heard
+  Duration cut_off_after = std::chrono::seconds(6);  // without any message, or without any answer
 };
 
 struct FailureDetectorCounters {
@@ -99,6 +104,8 @@ class FailureDetector final : public Part {
   // How unreliable this node's own observations are: 0 when its turns are punctual, up to 4 when
   // they are late and its probes fail (the local health multiplier of Lifeguard).
   int slowness() const { return slowness_; }
+  bool HearsNobody() const { return own_.state == PeerState::kDown; }
+  bool GetsNoAnswers() const { return unanswered_for_ >= options_.cut_off_after; }
   const FailureDetectorCounters& counters() const { return counters_; }
 
  private:
@@ -113,6 +120,8 @@ class FailureDetector final : public Part {
 
   void DescribePeer(const PeerView& peer, api::Report& report) const;
   void NoticeOwnDelay(Instant now);
+  void JudgeHearing(Instant now);
+  void JudgeSending(Instant now, const LiveGossip& gossip);
   void BlameSelf() { slowness_ = std::min(slowness_ + 1, 4); }
   Duration Stretched(Duration usual) const { return usual + usual * slowness_ / 2; }
 
@@ -142,6 +151,11 @@ class FailureDetector final : public Part {
   std::map<NodeId, Peer> peers_;
   Instant next_check_ = kNever;
   Instant next_beat_ = kNever;
+  Instant heard_at_;
+  Instant gossip_at_;
+  Duration unanswered_for_{};  // Only time in which gossip kept coming counts.
+  // These are the latest term and heartbeat of this node that a peer has known.
+  std::pair<std::uint64_t, std::uint64_t> echoed_;
   int slowness_ = 0;
   int punctual_ = 0;  // checks since the last late one
   std::vector<Change> changes_;

@@ -11,8 +11,9 @@ namespace meridian::node {
 namespace {
 
 // A peer that was never heard of is taken for alive by who sends requests; here it has to be seen.
-bool IsSeenAlive(const local::PeerView& peer) {
-  return peer.state == local::PeerState::kAlive && peer.incarnation != 0;
+bool IsReached(const local::FailureDetector& detector, const local::PeerView& peer) {
+  return peer.state == local::PeerState::kAlive && peer.incarnation != 0 &&
+         !detector.GetsNoAnswers();
 }
 
 local::ServesPartition ServingNodes(Moment now, const topology::Ring& ring,
@@ -20,7 +21,7 @@ local::ServesPartition ServingNodes(Moment now, const topology::Ring& ring,
                                     const local::FailureDetector& detector) {
   std::set<NodeId> alive;
   for (const local::PeerView& peer : detector.View(now.monotonic)) {
-    if (IsSeenAlive(peer) && peer.health.CountsAsReplica()) alive.insert(peer.node);
+    if (IsReached(detector, peer) && peer.health.CountsAsReplica()) alive.insert(peer.node);
   }
   // Of itself a node knows which partitions it lacks.
   Health own = detector.own().health;
@@ -80,7 +81,7 @@ api::ClientAnswer NodeReadyAnswer(Moment now, const topology::Ring& ring,
   std::size_t reached = 1;
   bool has_better_peer = false;
   for (const local::PeerView& peer : detector.View(now.monotonic)) {
-    if (!IsSeenAlive(peer) || !ring.HasNode(peer.node)) continue;
+    if (!IsReached(detector, peer) || !ring.HasNode(peer.node)) continue;
     ++reached;
     has_better_peer = has_better_peer || own.HasWorseDiskThan(peer.health);
   }

@@ -27,6 +27,8 @@ const char* Outage::Cause() const {
     case Kind::kDeadNodes: return "is down";
     case Kind::kEmptyBesideDead: return "lack a quorum";
     case Kind::kSaturatedLinks: return "link";
+    case Kind::kMuteNode: return "reaches none of them";
+    case Kind::kDeafNode: return "hears no other node";
     case Kind::kEditedStandbys:
     case Kind::kWipedRegion: break;
   }
@@ -42,6 +44,12 @@ OutagePlan::OutagePlan(SimCluster& cluster, Random random)
                                               : Outage::Kind::kEditedStandbys)};
   if (outages_.front().kind != Outage::Kind::kWipedRegion && random_.OneIn(4))
     outages_.push_back(Draw(Outage::Kind::kDeadNodes));
+  Outage& first = outages_.front();
+  const bool kills =
+      first.kind == Outage::Kind::kDeadNodes || first.kind == Outage::Kind::kEmptyBesideDead;
+  if (!kills || home().replicas.at(home().home) != 3 || random_.OneIn(2)) return;
+  first.kind = random_.OneIn(2) ? Outage::Kind::kMuteNode : Outage::Kind::kDeafNode;
+  first.nodes.resize(1);
 }
 
 const topology::Placement& OutagePlan::home() const {
@@ -81,12 +89,22 @@ void OutagePlan::StrikeNode(const Outage& outage, ProcessId node) {
     case Outage::Kind::kFullDisks: return process.SetRoom(DiskRoom::kNone);
     case Outage::Kind::kHungReads: return process.SetReadsHang(true);
     case Outage::Kind::kHungSyncs: return process.SetStalled(true);
+    case Outage::Kind::kMuteNode: return CutOneWay(node, true);
+    case Outage::Kind::kDeafNode: return CutOneWay(node, false);
     default: break;
   }
   if (process.up()) cluster_.Crash(node, false);
   if (outage.kind != Outage::Kind::kEmptyBesideDead || node == outage.nodes.front()) return;
   cluster_.LoseDisk(node);
   cluster_.Start(node);
+}
+
+void OutagePlan::CutOneWay(ProcessId node, bool is_mute) {
+  for (const auto* const all : {&cluster_.nodes(), &cluster_.gateways()}) {
+    for (const ProcessId other : *all) {
+      if (other != node) cluster_.network().Cut(is_mute ? node : other, is_mute ? other : node);
+    }
+  }
 }
 
 // Large values leave the home's region, as merged rows and as answers to a distant reader.
@@ -146,6 +164,7 @@ void OutagePlan::Heal() {
   is_healed_ = true;
   members_.Stop();
   cluster_.network().SetRate(0);
+  cluster_.network().HealAll();
   for (const ProcessId node : cluster_.nodes()) {
     SimProcess& process = cluster_.at(node);
     process.SetRoom(DiskRoom::kPlenty);
@@ -166,6 +185,7 @@ bool OutagePlan::MayFail(const SteadyClient& client) const {
   const auto strikes = [&](const Outage& one) { return one.Strikes(client.node.region); };
   if (outages_.size() > 1) return is_of_home || std::ranges::any_of(outages_, strikes);
   const Outage& outage = outages_.front();
+  if (outage.IsOneWay()) return client.node == outage.nodes.front();
   const bool is_minority = outage.nodes.size() == 1 && home().replicas.at(home().home) == 3;
   if (is_minority || outage.kind == Outage::Kind::kEditedStandbys) return false;
   if (outage.kind == Outage::Kind::kSaturatedLinks)
@@ -197,7 +217,9 @@ std::string OutagePlan::ToString() const {
                                            "a dead and an empty node",
                                            "saturated links",
                                            "edited standbys",
-                                           "wiped disks"};
+                                           "wiped disks",
+                                           "a node that cannot send",
+                                           "a node that cannot hear"};
   std::string text;
   for (const Outage& outage : outages_) {
     text.append("; ").append(kNames[static_cast<int>(outage.kind)]);

@@ -24,6 +24,8 @@ struct Outage {
     kSaturatedLinks,
     kEditedStandbys,
     kWipedRegion,  // Clocks step meanwhile, and nodes join and leave.
+    kMuteNode,     // Nothing that it sends arrives.
+    kDeafNode,     // Nothing arrives at it.
   };
 
   Kind kind = Kind::kLowDisks;
@@ -32,7 +34,10 @@ struct Outage {
   bool is_everywhere = false;  // It strikes the nodes of all regions.
 
   bool IsOfSpace() const { return kind <= Kind::kFullDisks; }
-  bool CostsReplicas() const { return kind >= Kind::kHungReads && kind <= Kind::kEmptyBesideDead; }
+  bool IsOneWay() const { return kind >= Kind::kMuteNode; }
+  bool CostsReplicas() const {
+    return (kind >= Kind::kHungReads && kind <= Kind::kEmptyBesideDead) || IsOneWay();
+  }
   bool Strikes(RegionId id) const { return is_everywhere || id == region; }
   // Status has to have these words when this fails clients.
   const char* Cause() const;
@@ -55,6 +60,7 @@ class OutagePlan {
  private:
   Outage Draw(Outage::Kind last);
   void StrikeNode(const Outage& outage, ProcessId node);
+  void CutOneWay(ProcessId node, bool is_mute);
   void Flood(RegionId region);
   void EditStandbys();
   void Wipe(RegionId region);

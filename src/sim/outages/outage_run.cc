@@ -47,7 +47,7 @@ std::string DescribeForOutages(const topology::Topology& topology) {
 
 bool IsOfOutages(Plant plant) {
   return plant == Plant::kHideHealth || plant == Plant::kHideProblems ||
-         plant == Plant::kUnfitStandbys;
+         plant == Plant::kUnfitStandbys || plant == Plant::kTrustHearing;
 }
 
 RunReport RunOutages(std::uint64_t seed, const RunOptions& options) {

@@ -78,9 +78,10 @@ void StatusChecker::CheckReadinessOf(const Outage& outage, RegionId region) {
                       (is_ready ? answer.message : "yes"));
     };
     if (!cluster_.IsUp(node)) continue;
-    expect("/ready", api::GetReadiness{}, failing == 0 || outage.IsOfSpace());
-    expect("/ready/region", api::GetRegionReadiness{}, is_region_ready);
-    if (outage.kind > Outage::Kind::kHungSyncs) continue;
+    const bool is_cut_off = outage.IsOneWay() && is_struck(id);
+    expect("/ready", api::GetReadiness{}, !is_cut_off && (failing == 0 || outage.IsOfSpace()));
+    expect("/ready/region", api::GetRegionReadiness{}, !is_cut_off && is_region_ready);
+    if (outage.kind > Outage::Kind::kHungSyncs && !outage.IsOneWay()) continue;
     expect("/ready/node", api::GetNodeReadiness{},
            !is_struck(id) || std::ranges::all_of(ring.Nodes(), is_struck));
   }

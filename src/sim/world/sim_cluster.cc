@@ -346,6 +346,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.dead_nodes = options_.dead_nodes;
   options.notes = options_.notes;
   options.eviction = options_.eviction;
+  if (options_.plant == Plant::kTrustHearing)
+    options.failure_detector.cut_off_after = std::chrono::hours(1);
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
   options.key_index = options_.key_index;

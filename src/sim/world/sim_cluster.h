@@ -104,6 +104,7 @@ enum class Plant {
   kHideHealth,     // nodes do not tell their peers what ails them
   kHideProblems,   // nodes do not tell the operator
   kUnfitStandbys,  // a home takes all its standbys for low on space
+  kTrustHearing,   // a node never doubts that its own links work both ways
   // These are bugs of nearest reads (planted_reads.h).
   kNeedNoDots,     // a sequencer tells that any copy shows a write
   kNeedNoEntries,  // a home tells that any standby shows a write
