@@ -725,6 +725,7 @@ void ClientService::Describe(Moment now, api::Report& report) const {
                  "Nearest reads of merged data that this node has passed on to a sequencer.",
                  nearest_passed_on_);
   homes_.Describe(now, report);
+  majorities_.Describe(now, report);
   evictor_->Describe(report);
 }
 

@@ -31,7 +31,7 @@ void Coordinator::Tick(Moment now) {
   every_region_.Tick(now);
 }
 
-void Coordinator::Describe(Moment, api::Report& report) const {
+void Coordinator::Describe(Moment now, api::Report& report) const {
   const PutCounters& puts = put_counters();
   const GetCounters& gets = get_counters();
   report.Show({"puts"}, puts.puts);
@@ -49,6 +49,7 @@ void Coordinator::Describe(Moment, api::Report& report) const {
   report.Counter("too_few_up_total", "Requests refused at once: too few nodes are up.",
                  puts.too_few_up + gets.too_few_up);
   DescribeReads(report);
+  every_region_.Describe(now, report);
 }
 
 void Coordinator::DescribeReads(api::Report& report) const {

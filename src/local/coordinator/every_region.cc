@@ -45,6 +45,7 @@ void EveryRegion::Ask(std::uint64_t id, const Outcome& outcome) {
 void EveryRegion::OnHeldEverywhere(const HeldEverywhere& held) {
   const auto write = writes_.find(held.id);
   if (write == writes_.end() || !write->second.outcome) return;
+  watch_.OnConfirmed(write->second.outcome->key.placement);
   outcomes_.push_back(std::move(*write->second.outcome));
   writes_.erase(write);
 }
@@ -58,6 +59,7 @@ void EveryRegion::Tick(Moment now) {
       if (outcome) Ask(id, *outcome);
       timers_.Arm(std::min(now.monotonic + kAskGatewaysAgain, deadline), id);
     } else if (outcome) {
+      watch_.OnTimedOut(now.monotonic, outcome->key.placement);
       outcome->status = OutcomeStatus::kNotEverywhere;
       outcomes_.push_back(std::move(*outcome));
       writes_.erase(write);

@@ -15,6 +15,7 @@
 
 #include "base/timer_queue.h"
 #include "base/turn.h"
+#include "local/coordinator/confirmation_watch.h"
 #include "local/coordinator/operations.h"
 #include "local/messages/each_quorum_messages.h"
 #include "local/messages/message.h"
@@ -34,6 +35,9 @@ class EveryRegion {
   void OnHeldEverywhere(const HeldEverywhere& held);
   void Tick(Moment now);
   Instant NextDeadline() const { return timers_.Next(); }
+  void Describe(Moment now, api::Report& report) const {
+    watch_.Describe(now.monotonic, ring_.topology(), ring_.self().region, "each_quorum", report);
+  }
 
   std::vector<Outcome> TakeOutcomes() { return std::exchange(outcomes_, {}); }
 
@@ -49,6 +53,7 @@ class EveryRegion {
   Turn& turn_;
   std::map<std::uint64_t, Write> writes_;  // by ticket
   TimerQueue timers_;
+  ConfirmationWatch watch_;
   std::vector<Outcome> outcomes_;
 };
 

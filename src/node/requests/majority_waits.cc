@@ -17,7 +17,7 @@ void MajorityWaits::Add(Moment now, EndedRequest request, crdt::PartitionKey key
                         crdt::SeenVector dots, Instant deadline) {
   const std::uint64_t id = request.id;
   Bytes question = local::Pack(local::MajorityRequest{id, key, std::move(dots)});
-  Ask(now, waits_[id] = {std::move(request), std::move(question), deadline});
+  Ask(now, waits_[id] = {std::move(request), std::move(question), deadline, key.placement});
 }
 
 void MajorityWaits::Ask(Moment now, const Wait& wait) {
@@ -28,7 +28,10 @@ void MajorityWaits::Ask(Moment now, const Wait& wait) {
 }
 
 void MajorityWaits::OnHeld(std::uint64_t id) {
-  if (auto wait = waits_.extract(id)) ended_.push_back(std::move(wait.mapped().request));
+  auto wait = waits_.extract(id);
+  if (!wait) return;
+  watch_.OnConfirmed(wait.mapped().placement);
+  ended_.push_back(std::move(wait.mapped().request));
 }
 
 void MajorityWaits::Tick(Moment now) {
@@ -39,6 +42,7 @@ void MajorityWaits::Tick(Moment now) {
       Ask(now, wait->second);
       continue;
     }
+    watch_.OnTimedOut(now.monotonic, wait->second.placement);
     api::ClientAnswer late = Refused(api::Status::kTimeout,
                                      "this region holds the write and will replicate it, but no "
                                      "majority of the regions has confirmed it in time");

@@ -18,6 +18,7 @@
 #include "base/turn.h"
 #include "crdt/partition_key.h"
 #include "crdt/seen_vector.h"
+#include "local/coordinator/confirmation_watch.h"
 #include "node/requests/ended_request.h"
 #include "topology/ring.h"
 
@@ -33,6 +34,9 @@ class MajorityWaits {
   void OnHeld(std::uint64_t id);
   void Tick(Moment now);
   Instant NextDeadline() const { return timers_.Next(); }
+  void Describe(Moment now, api::Report& report) const {
+    watch_.Describe(now.monotonic, ring_.topology(), ring_.self().region, "global_quorum", report);
+  }
 
   std::vector<EndedRequest> TakeEnded() { return std::exchange(ended_, {}); }
 
@@ -41,6 +45,7 @@ class MajorityWaits {
     EndedRequest request;
     Bytes question;
     Instant deadline;
+    PlacementId placement;
   };
   void Ask(Moment now, const Wait& wait);
 
@@ -48,6 +53,7 @@ class MajorityWaits {
   Turn& turn_;
   std::map<std::uint64_t, Wait> waits_;
   TimerQueue timers_;
+  local::ConfirmationWatch watch_;
   std::vector<EndedRequest> ended_;
 };
 
