@@ -143,7 +143,7 @@ TEST(EvictionTest, ATtlThatOneRegionRenewsKeepsItsKeyInAll) {
 }
 
 TEST(EvictionTest, KeysFromAClockThatWasAheadPushNoNewerOnesOut) {
-  SimulatedCache cache(SimulatedCache::WithCache({.nodes = 1, .n = 1, .regions = 1, .pair_n = 1}));
+  SimulatedCache cache(SimulatedCache::WithCache({.nodes = 1, .pair_n = 1, .regions = 1, .n = 1}));
   cache.s.StepClock(cache.NodeOf(1), std::chrono::hours(24));
   cache.Write(300);
   cache.s.StepClock(cache.NodeOf(1), -std::chrono::hours(24));
