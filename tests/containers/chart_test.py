@@ -75,6 +75,11 @@ class TemplateTest(unittest.TestCase):
             print(json.dumps(SYSTEM), file=values, flush=True)
             self.assertNotIn("sentinel", helm("template", "us-east", CHART, "-f", values.name))
 
+    def test_every_server_leaves_its_service_before_it_stops(self):
+        rendered = helm("template", "us-east", CHART, *EXAMPLE)
+        waits = re.findall(r'preStop:\s+exec: \{command: \[sleep, "10"\]\}', rendered)
+        self.assertEqual(len(waits), rendered.count("kind: StatefulSet"))
+
     def test_prometheus_gets_the_token_of_its_own_secret(self):
         self.assertNotIn("PodMonitor", helm("template", "us-east", CHART, *EXAMPLE))
         self.assertIn('{credentials: {name: "watch", key: token}}',
