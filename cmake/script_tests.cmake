@@ -60,7 +60,10 @@ add_test(NAME console_page
 add_test(NAME console_history
          COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/console/history_test.py
                  ${binaries})
-set_tests_properties(console console_page console_history
+add_test(NAME console_lookup
+         COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/console/lookup_test.py
+                 ${binaries})
+set_tests_properties(console console_page console_history console_lookup
                      PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 
 # Random commands go to three nodes and to redis-server. The second test plants bugs for the first.

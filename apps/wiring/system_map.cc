@@ -6,6 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "topology/databases.h"
+
 namespace meridian::apps {
 namespace {
 
@@ -61,12 +63,17 @@ json RegionsOf(const topology::Topology& topology) {
 // With how many copies in each region.
 json NamespacesOf(const topology::Topology& topology) {
   json namespaces = json::array();
+  const std::map<NamespaceId, std::uint16_t> databases = topology::DatabaseNumbersOf(topology);
   for (const topology::Namespace& space : topology.namespaces) {
     json copies = json::object();
     for (const auto& [id, count] : topology.FindPlacement(space.placement)->replicas) {
       copies[topology.FindRegion(id)->name] = count;
     }
-    namespaces.push_back({{"name", space.name}, {"copies", copies}});
+    namespaces.push_back({{"name", space.name},
+                          {"copies", copies},
+                          {"is_in_home", topology.FindPlacement(space.placement)->IsHome()}});
+    if (const auto number = databases.find(space.id); number != databases.end())
+      namespaces.back()["database"] = number->second;
   }
   return namespaces;
 }

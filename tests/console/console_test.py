@@ -25,7 +25,8 @@ def main():
     with stage(sys.argv[1]) as system:
         play("outages", system)
     with stage(sys.argv[1], is_encrypted=True) as system:
-        play("token", system, TOKEN=system.names["reader's token"])
+        play("token", system, TOKEN=system.names["reader's token"],
+             NARROW_TOKEN=system.meridian("credentials", "token", "narrow", "--namespace", "default"))
 
 
 if __name__ == "__main__":

@@ -119,6 +119,22 @@ test("a clock is named only where delay cannot explain it", () => {
     "The clock of us-east-1 is at least 8.0 s behind that of us-east-gw-1.", "The clock of eu-west is at least 1 h ahead of that of us-east."]);
 });
 
+test("a link without a way is a problem while its last heartbeats still count", () => {
+  const system = wellSystem();
+  find(system, "us-east-gw-1").status.links[0].connected = false;
+  const [finding] = judged(system);
+  assert.equal(finding.level, "bad");
+  assert.match(finding.why, /^The link is down: us-east-gw-1 has no connection to eu-west-gw-1/);
+});
+
+test("what only a lost region had is not said to be elsewhere", () => {
+  const system = wellSystem();
+  system.namespaces.push({ name: "jobs", copies: { "eu-west": 3 }, is_in_home: true });
+  system.processes.filter(({ region }) => region === "eu-west").forEach(silence);
+  find(system, "us-east-gw-1").status.lag[0].unknown = true;
+  assert.match(judged(system)[0].why, /No other region has namespace jobs\. us-east holds everything .* of shared data until/);
+});
+
 test("a backlog that a gateway cannot count in full is a lower bound", () => {
   const system = wellSystem();
   lag(system, { behind_seconds: 12, behind_mutations: 7, knows_extent: false });

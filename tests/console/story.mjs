@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { Browser } from "./browser.mjs";
 import { fits } from "./layout.mjs";
 
-const { MERIDIAN, TOPOLOGY, TOKEN, PORT_US_EAST } = process.env;
+const { MERIDIAN, TOPOLOGY, TOKEN, NARROW_TOKEN, PORT_US_EAST } = process.env;
 const AT_ONCE = 10_000; // milliseconds; most of it is what a busy machine takes
 
 function meridian(...words) {
@@ -40,6 +40,21 @@ async function plans(browser) {
   }`);
   await browser.until(says("planned", "meridian topology apply next.yaml --version 2"));
   assert.match(await browser.evaluate(`document.getElementById("planned").innerText`), /epoch 1 to 2/);
+  await browser.evaluate(`{
+    const pasted = new DataTransfer();
+    pasted.setData("text/plain", "regions: [");
+    document.getElementById("drop").focus();
+    document.dispatchEvent(new ClipboardEvent("paste", { clipboardData: pasted }));
+  }`);
+  await browser.until(says("planned", "cannot be planned"));
+  await browser.evaluate(`{
+    const chosen = new DataTransfer();
+    chosen.items.add(new File([${JSON.stringify(next)}], "Ada's next.yaml"));
+    file.files = chosen.files;
+    file.dispatchEvent(new Event("change"));
+  }`);
+  await browser.until(says("planned", "meridian topology apply 'Ada'\\''s next.yaml' --version 2"));
+  assert.equal(await browser.evaluate("file.value"), "", "the same file can be chosen again");
 }
 
 async function showsHotKeys(browser) {
@@ -98,6 +113,12 @@ async function outages() {
   console.log(`a region that was killed showed after ${took} ms`);
 }
 
+async function signIn(browser, text) {
+  await browser.evaluate(`document.getElementById("token").value = "", document.getElementById("token").focus()`);
+  await browser.type(text);
+  await browser.press("Enter", "\r");
+}
+
 async function token() {
   const browser = await Browser.start({ acceptsAnyCertificate: true });
   await browser.open(`https://127.0.0.1:${PORT_US_EAST}/console`);
@@ -106,10 +127,15 @@ async function token() {
   await browser.type("wrong");
   await browser.press("Enter", "\r");
   await browser.until(`document.getElementById("refusal").innerText !== ""`);
-  await browser.evaluate(`document.getElementById("token").value = "", document.getElementById("token").focus()`);
-  await browser.type(TOKEN);
-  await browser.press("Enter", "\r");
+  for (const [unusable, why] of [[`“${TOKEN}”`, "curly quotes"], [NARROW_TOKEN, "namespace"]]) {
+    await signIn(browser, unusable);
+    await browser.until(says("refusal", why));
+    await browser.evaluate("window.isOld = true, location.reload()");
+    await browser.until(`!window.isOld && ${says("refusal", why)} && !document.getElementById("access").hidden`);
+  }
+  await signIn(browser, TOKEN);
   await browser.until(verdict("All is well."));
+  assert.equal(await browser.evaluate("document.activeElement.id"), "verdict");
   assert.match(await browser.evaluate(`document.getElementById("regions").innerText`), /us-east-gw-1 up/);
   await browser.until(says("plot-requests", "us-east"));
   await browser.until(`/Outcome|No administrative actions/.test(document.getElementById("events").innerText)`);

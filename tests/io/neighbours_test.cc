@@ -93,6 +93,8 @@ TEST(ConsolePageTest, MayLoadNothingFromElsewhere) {
     client.Send(std::string("GET ") + path + " HTTP/1.1\r\nHost: x\r\n\r\n");
     EXPECT_EQ(client.Read().status, 200) << path;
   }
+  client.Send("GET /console/ HTTP/1.1\r\nHost: x\r\n\r\n");
+  EXPECT_NE(client.Read().head.find("Location: ../console"), std::string::npos);
   client.Send("GET /console/other.js HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_EQ(client.Read().status, 404);
 }

@@ -12,10 +12,14 @@ constexpr const char* kOnlyFromHere =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+// The page names its files by relative paths, which would be wrong from here.
+constexpr ConsoleFile kConsoleFolder{"/console/", "text/plain; charset=utf-8", "see /console\n"};
+
 }  // namespace
 
 const ConsoleFile* FindConsoleFile(std::string_view path) {
   if (!path.starts_with("/console")) return nullptr;  // nearly every request
+  if (path == kConsoleFolder.path) return &kConsoleFolder;
   const auto* const found = std::ranges::find(kConsoleFiles, path, &ConsoleFile::path);
   return found == std::end(kConsoleFiles) ? nullptr : found;
 }
@@ -25,6 +29,10 @@ HttpResponse ConsoleResponse(const ConsoleFile& file) {
   response.set("Content-Security-Policy", kOnlyFromHere);
   response.set("X-Content-Type-Options", "nosniff");
   response.set("Referrer-Policy", "no-referrer");
+  if (&file == &kConsoleFolder) {
+    response.result(boost::beast::http::status::found);
+    response.set("Location", "../console");
+  }
   return response;
 }
 

@@ -9,13 +9,22 @@ export function useToken(token) {
   sessionStorage.setItem(KEPT, token);
 }
 
-export async function ask(path, options = {}) {
+export async function ask(path, { reviver, ...options } = {}) {
   const token = sessionStorage.getItem(KEPT);
+  if (/[^!-~]/.test(token ?? "")) throw new Refused("This is no access token: it has spaces, curly quotes or other such characters.");
   const headers = token ? { Authorization: `Bearer ${token}` } : {};
   const reply = await fetch(path, { cache: "no-store", ...options, headers });
-  const body = await reply.json().catch(() => ({}));
+  const body = bodyOf(await reply.text(), reviver);
   if (reply.status === 401) throw new Refused(token ? body.message : "");
   return { status: reply.status, body };
+}
+
+function bodyOf(text, reviver) {
+  try {
+    return JSON.parse(text, reviver);
+  } catch {
+    return {};
+  }
 }
 
 // What another process answers.

@@ -15,13 +15,14 @@ import { modelOf } from "./model.js";
 import { planOf } from "./plan.js";
 import { showPlots } from "./plots.js";
 import { regionCard } from "./regions.js";
-import { openRunbook } from "./runbook.js";
+import { keepRunbook, openRunbook } from "./runbook.js";
 import { seriesOf } from "./series.js";
 import { slowCommands } from "./slow.js";
 import { versionTables } from "./versions.js";
 
 const EVERY_MS = 2000;
 const EVENTS_EVERY_MS = 10_000;
+const PATIENCE_MS = 6000; // The server waits for no other process longer than two seconds.
 const MAP_MAX = 560;
 const at = (id) => document.getElementById(id);
 
@@ -74,8 +75,25 @@ function announce(what) {
   at("news").textContent = what;
 }
 
+// What was last seen may be far from true, so the headline no longer says it.
+function showLostContact() {
+  const what = `Contact with ${before?.asked ?? "the server"} is lost.`;
+  const asked = model?.processes.find(({ name }) => name === model.asked);
+  const others = (model?.regions ?? []).flatMap(({ nodes, gateways }) =>
+    [...nodes, ...gateways].find(({ name, status }) => status && name !== asked?.name) ?? []);
+  const links = others.map(({ name, http }) => make("li", {}, make("a", { href: `//${http}/console` }, `Open the console of ${name}`)));
+  document.title = `${what} ${model?.system || "Meridian"}`;
+  announce(what);
+  at("overview").hidden = false;
+  show(at("verdict"), [make("h1", { class: "bad" }, what),
+    make("p", {}, `${trouble}. Nothing below is current. `, runbookLink({ runbook: "a-node-is-down" })), make("ul", {}, links)]);
+}
+
 function showAll() {
   const findings = judge(model);
+  for (const { runbook } of [{ runbook: "a-node-is-down" }, { runbook: "a-region-is-lost" }, ...findings]) {
+    if (runbook) keepRunbook(runbook);
+  }
   const levels = levelsOf(findings);
   const worst = findings.find(({ level }) => level !== "note");
   const what = worst ? worst.what : "All is well.";
@@ -83,17 +101,20 @@ function showAll() {
   announce(what);
   at("system").textContent = model.system;
   at("overview").hidden = false;
+  if (!at("access").hidden) at("verdict").focus();
   at("access").hidden = true;
   show(at("verdict"), verdictOf(findings));
   show(at("map"), mapOf(model, levels, Math.min(at("map").clientWidth, MAP_MAX)));
   show(at("lags"), linkTable(model.links));
   show(at("regions"), model.regions.map((region) => regionCard(region, levels[region.name] ?? "good", model)));
   const homes = homesOf(model);
-  at("homes").hidden = !homes.length;
+  at("homes").hidden = at("to-homes").hidden = !homes.length;
   show(at("home-list"), homes.length ? [table(["Home", "Region", "State", "Standbys"], homes.map(homeRow))] : []);
   show(at("releases"), versionTables(model.regions));
   show(at("scope"), [make("option", { value: "" }, "All regions"), ...model.regions.map(({ name }) => make("option", {}, name))]);
-  show(at("space"), model.namespaces.map(({ name }) => make("option", {}, name)));
+  const spaces = model.namespaces.toSorted((a, b) => (a.database ?? Infinity) - (b.database ?? Infinity) || 0);
+  show(at("space"), spaces.map(({ name, database }) =>
+    make("option", { value: name }, database === undefined ? name : `${database}: ${name}`)));
 }
 
 function plot() {
@@ -126,7 +147,8 @@ async function look() {
   if (isAsking || document.hidden) return;
   isAsking = true;
   try {
-    const { status, body } = await ask("system");
+    const { status, body } = await ask("system", { signal: AbortSignal.timeout(PATIENCE_MS) });
+    if (status === 403) throw new Refused(body.message);
     if (status !== 200) throw new Error(body.message ?? `HTTP status ${status}`);
     const system = { ...body, at: Date.now() };
     model = modelOf(system, before);
@@ -137,7 +159,9 @@ async function look() {
     void refreshEvents();
   } catch (error) {
     if (error instanceof Refused) return askWho(error.message);
-    trouble = error instanceof TypeError ? `${before?.asked ?? "The server"} is not responding` : error.message;
+    const isSilent = error instanceof TypeError || error instanceof DOMException;
+    trouble = isSilent ? `${before?.asked ?? "The server"} is not responding` : error.message;
+    showLostContact();
   } finally {
     isAsking = false;
     showAge();
@@ -146,6 +170,7 @@ async function look() {
 
 function askWho(refusal) {
   at("refusal").textContent = refusal;
+  document.title = "Sign in to Meridian";
   if (!at("access").hidden) return;
   at("access").hidden = false;
   at("overview").hidden = true;
@@ -178,7 +203,15 @@ at("lookup").addEventListener("submit", (event) => {
 at("scope").addEventListener("change", plot);
 at("ask-hot").addEventListener("click", () => void fill(at("hottest"), () => hottest(model)));
 at("ask-slow").addEventListener("click", () => void fill(at("slowest"), () => slowCommands(model)));
-at("file").addEventListener("change", () => plan(at("file").files));
+at("file").addEventListener("change", () => {
+  plan([...at("file").files]);
+  at("file").value = ""; // Choosing the same file again would be no change.
+});
+document.addEventListener("paste", (event) => {
+  if (!at("plan").contains(document.activeElement)) return;
+  const { files } = event.clipboardData;
+  plan(files.length ? files : [new File([event.clipboardData.getData("text")], "next.yaml")]);
+});
 for (const type of ["dragover", "drop"]) {
   document.addEventListener(type, (event) => {
     event.preventDefault();
@@ -192,8 +225,11 @@ document.addEventListener("click", (event) => {
   event.preventDefault();
   void openRunbook(link.dataset.runbook);
 });
-document.addEventListener("visibilitychange", () => void look());
-addEventListener("resize", () => model && showAll());
+document.addEventListener("visibilitychange", () => {
+  if (document.hidden) document.title = model?.system || "Meridian"; // A hidden page asks nothing, so it knows nothing.
+  void look();
+});
+addEventListener("resize", () => model && !trouble && at("access").hidden && showAll());
 
 setInterval(() => void look(), EVERY_MS);
 setInterval(showAge, 1000);

@@ -57,3 +57,8 @@ export function list(names) {
 export function printable(text) {
   return text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
+
+/** @param {string} text */
+export function shellWord(text) {
+  return /^[\w.:][\w.:/-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

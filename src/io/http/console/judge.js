@@ -28,8 +28,11 @@ function remains(region, model) {
   const [held] = model.links.filter(({ from, completeUntil }) => from === region.name && completeUntil)
     .sort((a, b) => b.completeUntil - a.completeUntil);
   const late = lateFor(region, model);
-  const scope = homesOf(model).length > 0 ? " outside homes" : "";
-  return (held ? `${held.to} holds everything that ${region.name} had acknowledged${scope} until ${clock(held.completeUntil)}. `
+  const own = model.namespaces.filter(({ copies }) => Object.keys(copies).join() === region.name);
+  const some = own.length > 3 ? [...own.slice(0, 3), { name: `${own.length - 3} more` }] : own;
+  const scope = `${own.length ? " of shared data" : ""}${homesOf(model).length ? " outside homes" : ""}`;
+  return (own.length ? `No other region has ${own.length === 1 ? "namespace" : "namespaces"} ${names(some)}. ` : "")
+    + (held ? `${held.to} holds everything that ${region.name} had acknowledged${scope} until ${clock(held.completeUntil)}. `
     + (held.isHeard ? "" : "Nobody has counted its later writes. ") : "")
     + (late ? waiting(late) : "");
 }
@@ -117,13 +120,15 @@ function judgeLink(link, model) {
   const back = model.links.find((other) => other.from === link.to && other.to === link.from);
   if (link.isPaused && link.isHeard) return judgePause(link, back);
   const isLate = link.behind >= BEHIND && (link.mutations > 0 || !link.isTold);
-  if (!isLate && link.isHeard) return judgeDetour(link);
+  // Heartbeats count as heard for some seconds after their way has gone.
+  const hasNoWay = link.sockets.length > 0 && !link.isConnected && !link.via;
+  if (!isLate && link.isHeard && !hasNoWay) return judgeDetour(link);
   // A cut has two directions: the one in which something waits tells of both.
   const isSame = !isLate && !back.isHeard && (back.mutations > 0 || back.from < link.from);
   if (isSame) return [];
   const why = causeOf(link, to);
   return [{
-    level: !link.isHeard || link.behind >= FAR_BEHIND ? "bad" : "warn",
+    level: !link.isHeard || hasNoWay || link.behind >= FAR_BEHIND ? "bad" : "warn",
     rank: isLate ? 1 : 2,
     weight: link.behind,
     what: isLate ? `${link.to} is ${duration(link.behind)} behind ${link.from}.` : `${link.to} gets no heartbeats from ${link.from}.`,

@@ -1,78 +1,94 @@
-// One key as each region holds it: which version, who wrote it and when; and what sets, maps and counters are there.
+// One key as each region holds it, and whether they agree.
 
 import { askAt, askOneOf } from "./ask.js";
 import { make, table } from "./dom.js";
-import { clock, duration, plural } from "./format.js";
+import { clock, count, duration, plural, printable, shellWord } from "./format.js";
+import { contentsOf, ENTRIES_MAX } from "./key_contents.js";
 
-const SHOWN = 5; // members and fields
+/**
+ * @typedef {import("./key_contents.js").Part} Part
+ * @typedef {{name: string, nodes: {name: string, status?: {ready: boolean}}[]}} Region
+ * @typedef {{name: string, copies: Record<string, number>, database?: number, is_in_home?: boolean}} Namespace
+ * @typedef {object} Answer
+ * @property {string} region
+ * @property {string} [refusal]
+ * @property {Part[]} parts
+ * @property {{written_ms: number, node: string}} [latest] The value's latest version.
+ * @property {{partition: number, preference_list: string[], primaries: number}} [place]
+ */
 
-function valueText({ value, deleted, encoding }) {
-  if (deleted) return "deleted";
-  const text = value.length > 200 ? `${value.slice(0, 200)}…` : value;
-  return encoding ? `${text} (base64)` : text;
-}
+const PREVIEW = 120; // characters
 
-const nameText = (name) => (typeof name === "string" ? name : `${name.value} (base64)`);
-
-function typesOf({ set, map, counter }) {
-  const page = (kind, entries, more) => entries.length > 0 && `${kind} with ${more ? "more than " : ""}${plural(entries.length, "entry", "entries")}: `
-    + entries.slice(0, SHOWN).join(", ");
-  return [
-    page("set", (set.body.members ?? []).map(nameText), set.body.next),
-    page("map", (map.body.fields ?? []).map(({ field, count, value }) => `${nameText(field)} = ${count ?? (typeof value === "string" ? value.slice(0, 40) : "…")}`), map.body.next),
-    counter.status === 200 && `counter at ${counter.body.value}`,
-  ].filter(Boolean);
-}
-
+/**
+ * @param {Region} region
+ * @param {string} space
+ * @param {string} key
+ * @returns {Promise<Answer>}
+ */
 async function askRegion(region, space, key) {
-  const under = (page) => `/ns/${encodeURIComponent(space)}/${page}/${encodeURIComponent(key)}`;
-  const nodes = region.nodes.filter(({ status }) => status?.ready);
-  const versions = await askOneOf(nodes, under("conflicts"));
-  if (versions.status !== 200) return { region: region.name, refusal: versions.body.message };
-  const [place, set, map, counter] = await Promise.all([
-    askAt(versions.name, under("ring")), askAt(versions.name, `${under("set")}?limit=20`),
-    askAt(versions.name, `${under("map")}?limit=20`), askAt(versions.name, under("counter"))]);
-  return { region: region.name, versions: versions.body.versions, place: place.body, types: typesOf({ set, map, counter }) };
+  const pathOf = (/** @type {string} */ page) => `/ns/${encodeURIComponent(space)}/${page}/${encodeURIComponent(key)}`;
+  const { status, body, name } = /** @type {any} */ (await askOneOf(region.nodes.filter((node) => node.status?.ready), pathOf("conflicts")));
+  if (status !== 200) return { region: region.name, parts: [], refusal: body.message ?? `HTTP status ${status}` };
+  try {
+    const [place, parts] = await Promise.all([askAt(name, pathOf("ring")), contentsOf(name, pathOf)]);
+    return { region: region.name, parts, place: place.body, latest: body.versions.find((/** @type {any} */ one) => one.shown) };
+  } catch (error) {
+    return { region: region.name, parts: [], refusal: /** @type {Error} */ (error).message };
+  }
 }
 
-// What there is, a line each, and of values when and where they were written.
-function linesOf({ versions, types }, newest) {
-  const values = versions.filter((version) => version.shown || version.deleted).map((version) => {
-    const age = duration(Math.max(Date.now() - version.written_ms, 0) / 1000);
-    const isOld = version.written_ms < newest;
-    return [valueText(version), `${age} old, written at ${version.node}${isOld ? "; there is a newer one" : ""}`, isOld];
-  });
-  const lines = [...values, ...types.map((text) => [text, ""])];
-  return lines.length ? lines : [["not found", "", newest > 0]];
+/**
+ * A long one shows its beginning, and opens to show the whole.
+ * @param {Part} part
+ * @param {Answer["latest"]} latest
+ */
+function partView({ type, lines, size, expiresIn }, latest) {
+  const text = `${size ? `${type} with ${size}: ` : type === "counter" ? "counter at " : ""}${lines.join(size ? ", " : " | ")}`;
+  const notes = [type === "value" && latest && `set ${duration(Math.max(Date.now() - latest.written_ms, 0) / 1000)} ago at ${latest.node}`,
+    expiresIn && `expires in ${duration(expiresIn)}`].filter(Boolean).join("; ");
+  const note = make("small", { class: "quiet" }, notes);
+  if (text.length <= PREVIEW) return make("div", {}, printable(text) || "(empty)", " ", note);
+  return make("details", {}, make("summary", {}, `${printable(text.slice(0, PREVIEW))}… `, note), make("pre", {}, lines.map(printable).join("\n")));
 }
 
-function rowOf(answer, newest) {
-  if (answer.refusal) return [answer.region, [answer.refusal, "bad"], "–"];
-  const { preference_list: nodes = [], primaries } = answer.place;
-  const lines = linesOf(answer, newest).map(([text, written, isOld]) =>
-    make("div", {}, text, " ", make("small", { class: isOld ? "warn" : "quiet" }, written)));
-  return [answer.region, make("div", {}, lines), nodes.slice(0, primaries).join(", ")];
+/** @param {Answer} answer */
+function rowOf({ region, refusal, parts, latest, place }) {
+  if (refusal) return [region, [refusal, "bad"], "–"];
+  return [region, make("div", {}, parts.length ? parts.map((part) => partView(part, latest)) : "not found"),
+    place?.preference_list?.slice(0, place.primaries).join(", ") ?? "–"];
 }
 
+/** @param {Answer[]} answers */
 function summary(answers) {
   const told = answers.filter(({ refusal }) => !refusal);
-  const silent = answers.length - told.length;
-  const states = new Set(told.map(({ versions, types }) => JSON.stringify([versions.map(({ dot }) => dot).sort(), types])));
-  const rest = silent ? ` ${plural(silent, "region")} could not be read.` : "";
   if (!told.length) return ["No region could be read.", "bad"];
-  const several = told.some(({ versions }) => versions.filter(({ shown }) => shown).length > 1);
+  const silent = answers.length - told.length;
+  const rest = silent ? ` ${plural(silent, "region")} could not be read.` : "";
+  const states = new Set(told.map(({ parts }) => JSON.stringify(parts.map(({ type, lines, expiresIn }) => [type, lines, !expiresIn]))));
   if (states.size > 1) return [`Regions differ: a write has not reached all of them.${rest}`, "warn"];
-  return [`${told.length > 1 ? `${silent ? "The regions that responded" : "All regions"} agree.` : `Only ${told[0].region} was read.`}${several ? " It has siblings (concurrent values)." : ""}${rest}`, silent ? "warn" : "good"];
+  if (told.length > 1 && told[0].parts.some(({ isCut }) => isCut)) {
+    return [`The first ${count(ENTRIES_MAX)} entries agree. To compare the rest, run meridian repair diff.${rest}`, "warn"];
+  }
+  const several = told[0].parts.some(({ type, lines }) => type === "value" && lines.length > 1);
+  const agreement = told.length > 1 ? `${silent ? "The regions that responded" : "All regions"} agree.` : `Only ${told[0].region} was read.`;
+  return [`${agreement}${several ? " It has siblings (concurrent values)." : ""}${rest}`, silent ? "warn" : "good"];
 }
 
-// The regions that hold the namespace are asked at once.
+/**
+ * The regions that hold the namespace are asked at once.
+ * @param {{namespaces: Namespace[], regions: Region[]}} model
+ * @param {string} space
+ * @param {string} key
+ */
 export async function lookUp(model, space, key) {
-  const { copies } = model.namespaces.find(({ name }) => name === space);
-  const regions = model.regions.filter(({ name }) => copies[name]);
-  const answers = await Promise.all(regions.map((region) => askRegion(region, space, key)));
-  const newest = Math.max(0, ...answers.flatMap(({ versions }) => versions ?? []).map(({ written_ms }) => written_ms));
+  const { copies, database, is_in_home: isInHome } = /** @type {Namespace} */ (model.namespaces.find(({ name }) => name === space));
+  if (isInHome || key === "." || key === "..") {
+    return [make("p", { class: "warn" }, isInHome ? "Only Redis clients can read the keys of a home:" : "A browser cannot ask for this key:"),
+      make("pre", {}, isInHome ? `redis-cli -n ${database} type ${shellWord(key)}` : `meridian get ${key} --namespace ${space}`)];
+  }
+  const answers = await Promise.all(model.regions.filter(({ name }) => copies[name]).map((region) => askRegion(region, space, key)));
   const [text, level] = summary(answers);
-  const partition = answers.find(({ place }) => place?.partition !== undefined)?.place.partition;
+  const partition = answers.find(({ place }) => place?.partition !== undefined)?.place?.partition;
   return [make("p", { class: level }, `${clock(Date.now())}: `, text, partition === undefined ? "" : ` Partition ${partition}.`),
-    table(["Region", "Value", "Replicas"], answers.map((answer) => rowOf(answer, newest)))];
+    table(["Region", "Value", "Replicas"], answers.map(rowOf))];
 }

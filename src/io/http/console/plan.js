@@ -2,7 +2,7 @@
 
 import { askAt, askOneOf } from "./ask.js";
 import { make, table } from "./dom.js";
-import { bytes, count, plural } from "./format.js";
+import { bytes, count, plural, shellWord } from "./format.js";
 
 // How much each partition of a region holds: the larger figure, where nodes differ.
 async function sizesOf(nodes) {
@@ -63,6 +63,6 @@ export async function planOf(file, model) {
     ...lines("It would be refused", body.refusals, "bad"), ...lines("Risks", body.risks, "warn"),
     ...lines("Changes", body.changes.length ? body.changes : ["Nothing changes."]), ...lines("Notes", body.notes),
     ...regions,
-    ...isRefused ? [] : [make("h3", {}, "To apply it"), make("pre", {}, `meridian topology apply ${file.name} --version ${body.to_epoch}`)],
+    ...isRefused ? [] : [make("h3", {}, "To apply it"), make("pre", {}, `meridian topology apply ${shellWord(file.name)} --version ${body.to_epoch}`)],
   ];
 }

@@ -35,10 +35,21 @@ export function render(markdown) {
   return markdown.split(/\n\s*\n/).filter((block) => block.trim() && !block.startsWith("Run by ")).map((block) => blockOf(block.replace(/\n+$/, "").split("\n")));
 }
 
+const texts = new Map();
+
+// Fetches it ahead, because the process may be gone when it is needed.
+export function keepRunbook(name) {
+  if (texts.has(name)) return;
+  texts.set(name, fetch(`console/runbooks/${name}.md`).then((reply) => reply.text()).catch(() => {
+    texts.delete(name);
+    return `The server does not respond. This runbook is \`docs/runbooks/${name}.md\` in the manual.`;
+  }));
+}
+
 export async function openRunbook(name) {
   const dialog = document.getElementById("runbook");
-  const reply = await fetch(`console/runbooks/${name}.md`);
-  dialog.querySelector("article").replaceChildren(...render(await reply.text()));
+  keepRunbook(name);
+  dialog.querySelector("article").replaceChildren(...render(await texts.get(name)));
   if (!dialog.open) dialog.showModal();
   dialog.scrollTop = 0;
 }

@@ -1,0 +1,91 @@
+// What the console shows of keys that redis-cli has written. lookup_test.py starts the system.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { setTimeout as pause } from "node:timers/promises";
+
+import { Browser } from "./browser.mjs";
+import { fits } from "./layout.mjs";
+
+const { MERIDIAN, NEAR_HTTP, NEAR_REDIS, FAR_HTTP } = process.env;
+const meridian = (...words) => execFileSync(MERIDIAN, words, { encoding: "utf8" });
+const redis = (...words) => execFileSync("redis-cli", ["-e", "-p", NEAR_REDIS, ...words], { encoding: "utf8" }).trim();
+const pairs = (lines) => lines.split("\n").flatMap((name, index, all) => (index % 2 ? [] : [`${name} = ${all[index + 1]}`]));
+const browser = await Browser.start();
+
+// Returns the summary, and the text of each region's cell, with all that can be opened.
+async function lookUp(key) {
+  await browser.evaluate(`wanted.value = ${JSON.stringify(key)}, lookup.requestSubmit()`);
+  await browser.until(`!found.textContent.startsWith("Loading")`);
+  return browser.evaluate(`({
+    summary: found.querySelector("p").textContent,
+    cells: [...found.querySelectorAll("td[data-head=Value]")].map((cell) => (cell.querySelector("pre") ?? cell).textContent.trim()),
+  })`);
+}
+
+async function showsWhatRedisShows() {
+  const many = Array.from({ length: 1500 }, (_, index) => [String(index), `m${index}`]).flat();
+  const long = `${"x".repeat(300)}end`;
+  for (const words of [["set", "brief", "x", "px", "200"], ["set", "stock", "100"], ["decr", "stock"], ["set", "session", "Ada", "ex", "900"],
+    ["set", "long", long], ["incrby", "large", "9007199254740993"], ["sadd", "tags", "a", "b"], ["hset", "user", "name", "Ada"],
+    ["hincrby", "user", "visits", "3"], ["zadd", "board", ...many], ["hset", "wide", ...many]]) redis(...words);
+  execFileSync("redis-cli", ["-e", "-p", NEAR_REDIS, "-x", "set", "binary"], { input: Buffer.from([0xff, 0xfe]) });
+  await pause(200);
+  meridian("region", "check", "eu-west", "--wait", "30");
+  const expected = {
+    brief: /^not found$/,
+    stock: new RegExp(`^${redis("get", "stock")} set [^;]*$`),
+    session: /^Ada set .*; expires in 1[45] min/,
+    long: new RegExp(`^${redis("get", "long")}$`),
+    large: new RegExp(`^${redis("get", "large")}$`),
+    binary: /^\/\/4= \(base64\)/,
+    tags: /^set with 2 entries: a, b$/,
+    user: /^hash with 2 entries: name = Ada, visits = 3$/,
+    board: pairs(redis("zrange", "board", "0", "-1", "withscores")).join("\n"),
+    wide: pairs(redis("hgetall", "wide")).join("\n"),
+  };
+  for (const [key, shown] of Object.entries(expected)) {
+    const { summary, cells } = await lookUp(key);
+    assert.match(summary, /All regions agree\./, key);
+    assert.equal(cells.length, 2, key);
+    for (const cell of cells) (shown instanceof RegExp ? assert.match : assert.equal)(cell, shown, `${key}: ${cell.slice(0, 200)}`);
+  }
+  assert.match((await lookUp(".")).summary, /A browser cannot ask for this key/);
+}
+
+async function findsEveryDifference() {
+  meridian("dev", "cut", "us-east", "eu-west");
+  for (const words of [["set", "long", `${"x".repeat(300)}END`], ["hset", "wide", "999", "other"], ["zadd", "board", "1499.5", "m1499"],
+    ["decr", "stock"], ["persist", "session"], ["sadd", "tags", "c"], ["incr", "large"]]) {
+    redis(...words);
+    assert.match((await lookUp(words[1])).summary, /Regions differ/, words[1]);
+  }
+  await fits(browser, "lookup");
+  meridian("dev", "heal", "us-east", "eu-west");
+}
+
+async function saysThatContactIsLost() {
+  await browser.until(`document.querySelector("#verdict h1").innerText === "All is well."`);
+  for (const name of ["us-east-1", "us-east-gw-1"]) meridian("dev", "kill", name);
+  await browser.until(`document.querySelector("#verdict h1").innerText === "Contact with us-east-1 is lost."`);
+  assert.match(await browser.evaluate("document.title"), /^Contact with us-east-1 is lost/);
+  await browser.evaluate(`document.querySelector("#verdict [data-runbook]").click()`);
+  await browser.until(`runbook.open && runbook.innerText.includes("Never do")`);
+  await browser.press("Escape");
+  await browser.evaluate(`document.querySelector('#verdict a[href*=":${FAR_HTTP}/"]').click()`);
+  await browser.until(`document.querySelector("#verdict h1").innerText === "us-east is lost."`);
+}
+
+try {
+  await browser.open(`http://127.0.0.1:${NEAR_HTTP}/console/`);
+  await browser.until(`document.querySelector("#verdict h1").innerText === "All is well."`);
+  assert.equal(await browser.evaluate("space.selectedOptions[0].text"), "0: app");
+  await showsWhatRedisShows();
+  await findsEveryDifference();
+  await browser.evaluate(`space.value = "jobs"`);
+  assert.match((await lookUp("queue")).summary, /Only Redis clients can read the keys of a home/);
+  await saysThatContactIsLost();
+  assert.deepEqual(browser.errors, []);
+} finally {
+  await browser.stop();
+}
