@@ -15,7 +15,7 @@ TEST(ConfirmationWatchTest, OnlyAConfirmedWriteOfTheSamePlacementEndsItsProblem)
   ConfirmationWatch watch;
   const Instant now = Instant{} + seconds(100);
   const auto problems = [&] {
-    api::Report report;
+    api::Report report("node");
     watch.Describe(now, topology, topology.regions.front().id, "global_quorum", report);
     return report.problems();
   };
