@@ -100,6 +100,7 @@ TEST_P(FailureDetectionTest, WhoCannotSendFindsThatOutAndRecovers) {
 TEST_P(FailureDetectionTest, NoHealthyNodeTakesItselfForCutOff) {
   for (const std::uint32_t nodes : {1U, 2U, 3U, 30U}) {
     DetectionWorld world(nodes, GetParam(), 0.1);
+    world.RunFor(1s);  // All have started by then.
     const auto is_cut_off = [&] {
       return world.detector(1).HearsNobody() || world.detector(1).GetsNoAnswers();
     };
