@@ -33,6 +33,7 @@ const server = createServer(({ url }, response) => {
     const [status, body] = replyTo(url);
     return response.writeHead(status).end(JSON.stringify(body));
   }
+  if (url.startsWith("/console/runbooks/")) return response.end("# A runbook");
   const name = url.split("/")[2] ?? "index.html";
   const folder = name.startsWith("dygraph") ? "/usr/share/javascript/dygraphs" : "../../src/io/http/console";
   response.writeHead(200, { "Content-Type": TYPES[extname(name)] }).end(readFileSync(new URL(`${folder}/${name}`, import.meta.url)));

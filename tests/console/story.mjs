@@ -26,6 +26,7 @@ async function lookUp(browser, key) {
 async function looksUpAKey(browser) {
   meridian("put", "cart", "milk", "--region", "us-east");
   meridian("set", "add", "basket", "eggs", "--region", "us-east");
+  await browser.evaluate(`space.value = "default"`);
   await lookUp(browser, "cart");
   await browser.until(says("found", "milk"));
   assert.match(await browser.evaluate(`document.getElementById("found").innerText`), /us-east[^]*eu-west/);
