@@ -523,7 +523,7 @@ struct FinalizeUpgrade : NoFields {
 };
 
 // Hands `body` to the server of every node of the region that listens for such notices and is up
-// (base/ports.h). As many values: what each has answered in time, in no order.
+// (base/ports.h). As many values: what each has answered in time, this node's first.
 struct Broadcast {
   static constexpr std::uint8_t kNumber = 0x69;
   Bytes body;

@@ -21,6 +21,8 @@ enum class Capability : std::uint8_t {
   kCommutingUpdates,    // Float increments, those of fields with a TTL, and best scores merge.
   kLoadingOnReturn,     // A region with intact disks asks the others what it has missed.
   kClosingLostHomes,    // A home that has lost its only disks stays closed.
+  kWholeEvictions,      // An eviction ends its key's era, and regions share which keys are used.
+  kOneWayCuts,          // A gateway tells its nodes which regions serve without hearing theirs.
 };
 
 // Returns the first format that has the capability.
@@ -31,7 +33,9 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kMergeChoice:
     case Capability::kCommutingUpdates:
     case Capability::kLoadingOnReturn:
-    case Capability::kClosingLostHomes: return 6;
+    case Capability::kClosingLostHomes:
+    case Capability::kWholeEvictions:
+    case Capability::kOneWayCuts: return 6;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

@@ -140,7 +140,8 @@ void Broadcasts::OnNotified(ProcessId from, local::Notified message) {
 void Broadcasts::Take(ProcessId from, std::uint64_t id, Bytes answer) {
   const auto told = told_.find(id);
   if (told == told_.end() || told->second.awaited.erase(from) == 0) return;
-  told->second.answer.values.push_back(std::move(answer));
+  std::vector<Bytes>& values = told->second.answer.values;
+  values.insert(from == ring_.self() ? values.begin() : values.end(), std::move(answer));
   if (!told->second.awaited.empty()) return;
   turn_.Reply(told->second.tag, api::EncodeAnswer(told->second.answer));
   told_.erase(told);

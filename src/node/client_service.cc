@@ -83,6 +83,19 @@ std::uint64_t ClientService::evicted_keys() const {
   return evictor_->evicted_keys();
 }
 
+std::uint64_t ClientService::expired_keys() const {
+  return coordinator_.replica().keys().expired_keys() + homes_.expired_keys();
+}
+
+void ClientService::HeardGateway(Moment now, ProcessId gateway) {
+  homes_.requests().Heard(now, gateway);
+  evictor_->Heard(now, gateway);
+}
+
+void ClientService::OnKeysUsed(Moment now, const local::KeysUsed& used) {
+  evictor_->OnKeysUsed(now, used);
+}
+
 bool ClientService::IsSequencerOf(Moment now, crdt::PartitionKey partition) const {
   const topology::PreferenceList* const list = ring_.ListOf(partition);
   return list != nullptr && forwarder_.IsSequencer(now, *list, {});

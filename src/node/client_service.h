@@ -100,7 +100,11 @@ class ClientService final : public local::Part {
   void OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
     forwarder_.OnPeerIncarnation(peer, incarnation);
   }
-  void Heard(Moment now, NodeId peer) { forwarder_.choice().Heard(now.monotonic, peer); }
+  void Heard(Moment now, NodeId peer) { forwarder_.Heard(now, peer); }
+  // A peer that is busy with a long turn answers in this way.
+  void OnSignOfLife(NodeId peer) { forwarder_.choice().Answered(peer); }
+  void HeardGateway(Moment now, ProcessId gateway);
+  void OnKeysUsed(Moment now, const local::KeysUsed& used);
   // How much of other regions is here, for sessions.
   void OnRegionMarks(Moment now, ProcessId gateway, const local::RegionMarks& marks) {
     sessions_.OnMarks(now, gateway, marks);
@@ -119,7 +123,9 @@ class ClientService final : public local::Part {
 
   // Of the requests that this node coordinates.
   const HotKeys& hot_keys() const { return hot_keys_; }
+  // So many keys were evicted by this node, or have expired on it, since its start.
   std::uint64_t evicted_keys() const;
+  std::uint64_t expired_keys() const;
   // Requests not answered yet.
   std::size_t waiting() const { return requests_.size() - homes_.blocked() + counter_.waiting(); }
   bool IsIdle() const { return waiting() == 0 && homes_.IsIdle(); }

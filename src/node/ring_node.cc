@@ -219,7 +219,7 @@ void RingNode::Receive(Moment now, Message message) {
       admin_log_.gossip().Greet(message.from);
     }
   } else {
-    clients_.homes().requests().Heard(now, message.from);
+    clients_.HeardGateway(now, message.from);
     broadcasts_.Heard(now, message.from);
   }
   view_change_.Heard(now, message.from);

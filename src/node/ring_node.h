@@ -83,6 +83,7 @@ class RingNode final : public Machine {
   const local::Liveness& liveness() const { return liveness_; }
   const Health& health() const { return health_.health(); }
   std::uint64_t evicted_keys() const { return clients_.evicted_keys(); }
+  std::uint64_t expired_keys() const { return clients_.expired_keys(); }
   // Writes kept here for primaries that could not be had.
   std::uint64_t hint_count() const { return hints_.total().rows(); }
   const local::TypeSweeper& type_sweeper() const { return type_sweeper_; }

@@ -117,6 +117,7 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
         clients_.homes().logs().OnSuspicionCall(from, m);
       },
       [=, this](local::Publication& m) { broadcasts_.OnPublication(now, std::move(m)); },
+      [=, this](const local::KeysUsed& m) { clients_.OnKeysUsed(now, m); },
       [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
       [=, this](const local::LastWords& m) { last_words_.OnWords(m); },
       [=, this](const local::RegionMarks& m) { clients_.OnRegionMarks(now, from, m); },
@@ -150,7 +151,10 @@ auto RingNode::ForLiveness(Moment now, NodeId from) {
   return Overloaded{
       [=, this](const local::LiveGossip& m) { detector_.OnGossip(now, from, m); },
       [=, this](const local::Ping& m) { detector_.OnPing(from, m); },
-      [=, this](const local::PingAck& m) { detector_.OnPingAck(from, m); },
+      [=, this](const local::PingAck& m) {
+        clients_.OnSignOfLife(from);
+        detector_.OnPingAck(from, m);
+      },
       [=, this](const local::PingFor& m) { detector_.OnPingFor(now, from, m); },
       [=, this](const local::PingForDone& m) { detector_.OnPingForDone(m); },
   };

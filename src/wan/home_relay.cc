@@ -72,4 +72,13 @@ void HomeRelay::DeliverPublication(const local::Publication& publication) {
   for (const NodeId node : RedisNodesOf(ring_)) turn_.Send(ring_.Process(node), message);
 }
 
+void HomeRelay::SendUses(Moment now, local::KeysUsed used) {
+  const topology::Placement* const placement = ring_.topology().FindPlacement(used.placement);
+  if (placement == nullptr) return;
+  const WanMessage message = RegionKeysUsed{std::move(used)};
+  for (auto& [id, remote] : remotes_) {
+    if (placement->replicas.contains(id) && remote.Delivers(now)) remote.Ask(now, message);
+  }
+}
+
 }  // namespace meridian::wan

@@ -1,5 +1,5 @@
 // The part of a gateway that passes on requests to homes, their answers, the messages of their
-// logs, and publications.
+// logs, publications, and the uses of cached keys.
 //
 //     a node here ── Send ──> a gateway there ── Deliver ──> a node there
 //
@@ -13,6 +13,7 @@
 
 #include "base/overloaded.h"
 #include "base/turn.h"
+#include "local/replica/key_uses.h"
 #include "topology/ring.h"
 #include "wan/messages/messages.h"
 #include "wan/shipping/remote_region.h"
@@ -39,6 +40,7 @@ class HomeRelay {
         [=, this](local::HomeAnswer& m) { SendAnswer(now, std::move(m)); },
         [=, this](local::HomeLogMessage& m) { SendLog(now, std::move(m)); },
         [=, this](local::Publication& m) { SendPublication(now, std::move(m)); },
+        [=, this](local::KeysUsed& m) { SendUses(now, std::move(m)); },
     };
   }
   // Returns a visitor for the messages that go from a node of that region to nodes of this one.
@@ -48,6 +50,7 @@ class HomeRelay {
         [this](const RegionHomeAnswer& m) { DeliverAnswer(m); },
         [=, this](const RegionHomeLog& m) { DeliverLog(from, m); },
         [this](const RegionPublication& m) { DeliverPublication(m); },
+        [this](const RegionKeysUsed& m) { local::SendUsesToPrimaries(ring_, turn_, m); },
     };
   }
 
@@ -60,6 +63,7 @@ class HomeRelay {
   void DeliverLog(RegionId from, const local::HomeLogMessage& message);
   void SendPublication(Moment now, local::Publication publication);
   void DeliverPublication(const local::Publication& publication);
+  void SendUses(Moment now, local::KeysUsed used);
 
   const topology::Ring& ring_;
   Turn& turn_;

@@ -2,7 +2,9 @@
 
 #include <gmock/gmock.h>
 
+#include <cmath>
 #include <cstdlib>
+#include <list>
 
 #include "support/redis_regions.h"
 
@@ -172,6 +174,134 @@ TEST(EvictionTest, ItLosesToAConcurrentWrite) {
   EXPECT_EQ(cache.Say(1, "GET 0"), "nil");
   cache.Sync();
   EXPECT_EQ(cache.Say(1, "GET 0"), "new");
+}
+
+// The second region sends these, and then the updates, while the first evicts what it has of them.
+struct EvictedKey {
+  const char* name;
+  const char* before;
+  const char* during_cut;
+  const char* read;
+  const char* result;
+};
+
+class WholeEvictionTest : public testing::TestWithParam<EvictedKey> {};
+
+TEST_P(WholeEvictionTest, AConcurrentUpdateGoesWithItsKey) {
+  const EvictedKey& key = GetParam();
+  ClusterOptions options = SimulatedCache::WithCache({.regions = 2});
+  options.cut_interval = seconds(2);
+  options.line_beat = seconds(1);
+  SimulatedCache cache(options);
+  cache.Say(2, key.before);
+  cache.Sync();
+  cache.Isolate();
+  cache.Write(400);
+  cache.s.RunFor(seconds(2));
+  ASSERT_EQ(cache.Say(1, "EXISTS k"), "0");
+  ASSERT_EQ(cache.Say(2, "EXISTS k"), "1");
+  cache.Say(2, key.during_cut);
+  cache.Sync();
+  for (const std::uint16_t region : {std::uint16_t{1}, std::uint16_t{2}})
+    EXPECT_EQ(cache.Say(region, key.read), key.result) << region;
+  if (cache.Say(1, "EXISTS k") == "1") return;
+  cache.Say(2, key.before);
+  const std::string created = cache.Say(2, key.read);
+  EXPECT_NE(created, key.result);
+  cache.Sync();
+  EXPECT_EQ(cache.Say(1, key.read), created);
+  cache.Write(400);
+  EXPECT_EQ(cache.AwaitNoRows(), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Types, WholeEvictionTest,
+    testing::Values(EvictedKey{"Hash", "HSET k a 1 b 2", "HSET k a 3", "HLEN k", "0"},
+                    EvictedKey{"CountedField", "HSET k a 1 b 2", "HINCRBY k a 3", "HLEN k", "0"},
+                    EvictedKey{"RenewedHash", "HSET k a 1 b 2, EXPIRE k 900",
+                               "HSET k a 3, EXPIRE k 9000", "HLEN k", "0"},
+                    EvictedKey{"Set", "SADD k a b", "SADD k c", "SCARD k", "0"},
+                    EvictedKey{"SortedSet", "ZADD k 1 a 2 b", "ZINCRBY k 5 a", "ZCARD k", "0"},
+                    EvictedKey{"HyperLogLog", "PFADD k a b c", "PFADD k d", "PFCOUNT k", "0"},
+                    EvictedKey{"Counter", "INCRBY k 1000", "INCR k", "GET k", "nil"},
+                    EvictedKey{"Number", "SET k 1000", "DECR k", "GET k", "nil"},
+                    EvictedKey{"NewHash", "HSET k a 1 b 2", "DEL k, HSET k c 1 d 2 e 3", "HLEN k",
+                               "3"},
+                    EvictedKey{"NewNumber", "SET k 1000", "SET k 50, DECR k", "GET k", "49"}),
+    [](const auto& one) { return one.param.name; });
+
+TEST(EvictionTest, AnEarlierNumberDoesNotShowWithoutItsIncrements) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 2}));
+  cache.Isolate();
+  cache.Say(2, "SET k 1000");
+  cache.Say(2, "DECRBY k 400");
+  cache.s.RunFor(seconds(1));
+  cache.Say(1, "SET k 1000");
+  cache.Write(400);
+  cache.s.RunFor(seconds(2));
+  ASSERT_EQ(cache.Say(1, "GET k"), "nil");
+  cache.Sync();
+  EXPECT_EQ(cache.Say(2, "GET k"), "nil");
+}
+
+TEST(EvictionTest, AReadAtAnyReplicaKeepsItsKeyInAllRegions) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 2}));
+  cache.Say(1, "MSET ordered v nearest1 v nearest2 v nearest3 v unused v");
+  for (int round = 0; round < 20; ++round) {
+    cache.Write(25);
+    cache.s.RunFor(milliseconds(200));
+    cache.Say(2, "GET ordered");
+    for (const std::uint32_t node : {1U, 2U, 3U})
+      cache.Send(Scenario::Node(2, node),
+                 {{"MERIDIAN.READS", "NEAREST"}, {"GET", "nearest" + std::to_string(node)}});
+  }
+  cache.Sync();
+  EXPECT_EQ(cache.Say(1, "EXISTS unused"), "0");
+  EXPECT_EQ(cache.Say(1, "EXISTS ordered nearest1 nearest2 nearest3"), "4");
+}
+
+// Returns by how much the hit rate of a skewed load in two regions is below that of one exact LRU.
+double HitRateBelowLru(node::EvictionOptions eviction) {
+  static constexpr int kReads = 8000;
+  static constexpr double kKeys = 4000;
+  ClusterOptions options =
+      SimulatedCache::WithCache({.nodes = 1, .pair_n = 1, .regions = 2, .n = 1});
+  options.eviction = eviction;
+  SimulatedCache cache(options);
+  Random random(1);
+  std::list<std::string> lru;
+  int lead = 0;
+  for (int i = 0; i < kReads; ++i) {
+    const auto rank =
+        static_cast<int>(std::pow(kKeys, static_cast<double>(random.Below(1000)) / 1000));
+    const std::string key = std::to_string(rank);
+    const auto region = static_cast<std::uint16_t>(1 + rank % 2);
+    const bool hits = cache.Say(region, "EXISTS " + key) == "1";
+    if (!hits) cache.Send(cache.NodeOf(region), {{"SET", key, Bytes(2044, 'v')}});
+    lead += static_cast<int>(lru.remove(key)) - (hits ? 1 : 0);
+    lru.push_front(key);
+    if (lru.size() > SimulatedCache::kBytes / 2048) lru.pop_back();
+    cache.s.RunFor(milliseconds(10));
+  }
+  return static_cast<double>(lead) / kReads;
+}
+
+TEST(EvictionSwarmTest, TheHitRateOfTwoRegionsIsThatOfOneLru) {
+  EXPECT_LT(HitRateBelowLru({}), 0.01);
+}
+
+TEST(PlantedBugsInEvictionTest, RegionsThatKeepTheirReadsToThemselvesAreFound) {
+  EXPECT_GT(HitRateBelowLru({.announced_max = 0}), 0.01);
+}
+
+TEST(EvictionTest, ANodeCountsTheKeysThatExpireOnIt) {
+  SimulatedCache cache(SimulatedCache::WithCache({.regions = 1}));
+  for (const char* const text :
+       {"SET a v EX 1", "INCR b, EXPIRE b 1", "HSET c f v g v, EXPIRE c 1", "SET d 5 EX 1, INCR d",
+        "SET deleted v EX 1", "DEL deleted", "SET lasting v"})
+    cache.Say(1, text);
+  cache.s.RunFor(seconds(3));
+  EXPECT_EQ(cache.s.cluster().ring_node(cache.NodeOf(1)).expired_keys(), 4U);
 }
 
 TEST(EvictionTest, ASmallerSizeTakesEffectWithoutAWriteAndThenNothingIsRead) {

@@ -98,7 +98,9 @@ using RingMessage = std::variant<
     struct AdminDigests, struct AdminPull, struct AdminRecords,
     // home_messages.h
     struct HomeRequest, struct HomeAnswer, struct Publication, struct HomeLogMessage,
-    struct SuspicionCall>;
+    struct SuspicionCall,
+    // use_messages.h
+    struct KeysUsed>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

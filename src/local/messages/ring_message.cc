@@ -5,7 +5,7 @@ namespace {
 
 // From 64 to 107 are those of other regions (wan/messages/messages.h): no body can be taken for
 // one.
-constexpr std::uint8_t kLastNumber = 159;
+constexpr std::uint8_t kLastNumber = 191;
 
 }  // namespace
 

@@ -30,6 +30,7 @@
 #include "local/messages/replica_messages.h"
 #include "local/messages/sequencer_messages.h"
 #include "local/messages/upgrade_messages.h"
+#include "local/messages/use_messages.h"
 #include "local/messages/view_messages.h"
 
 namespace meridian::local {

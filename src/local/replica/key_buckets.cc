@@ -84,6 +84,14 @@ TokenSpan KeyBuckets::TakeStale() {
   return span;
 }
 
+std::uint32_t KeyBuckets::ExpiredIn(TokenSpan span, const KeyFigures& figures,
+                                    std::uint64_t now_ms) {
+  const Bucket& bucket = At(span.first);
+  if (bucket.due_ms > now_ms) return 0;
+  return std::min(bucket.keys - std::min(bucket.keys, figures.keys),
+                  bucket.expiring - std::min(bucket.expiring, figures.expiring));
+}
+
 void KeyBuckets::Set(TokenSpan span, const std::optional<KeyFigures>& figures, bool is_stale) {
   Bucket& bucket = At(span.first);
   Assign(bucket, figures.value_or(KeyFigures{}));

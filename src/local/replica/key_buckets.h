@@ -75,6 +75,9 @@ class KeyBuckets {
   std::size_t stale() const { return stale_.size(); }
   // The bucket stays stale until Set is called for it.
   TokenSpan TakeStale();
+  // Returns how many keys have expired by that instant, if the bucket's figures become these. In a
+  // wide bucket that is an estimate.
+  std::uint32_t ExpiredIn(TokenSpan span, const KeyFigures& figures, std::uint64_t now_ms);
   // No figures mean that the bucket has no rows. `is_stale`: one has changed while they were read.
   void Set(TokenSpan span, const std::optional<KeyFigures>& figures, bool is_stale);
 

@@ -357,8 +357,10 @@ std::optional<std::size_t> KeyIndex::StepRecount(Partition& partition, std::size
   for (const KeyWalk::Key& key : keys) (sum ? *sum : sum.emplace()).Merge(key.figures);
   if (!partition.recount->walk.has_ended()) return work;
   const std::unique_ptr<Recount> ended = std::move(partition.recount);
-  Edit(partition, ended->space,
-       [&](KeyBuckets& table) { table.Set(ended->span, ended->sum, ended->is_disturbed); });
+  Edit(partition, ended->space, [&](KeyBuckets& table) {
+    expired_keys_ += table.ExpiredIn(ended->span, ended->sum.value_or(KeyFigures{}), as_of_ms_);
+    table.Set(ended->span, ended->sum, ended->is_disturbed);
+  });
   return work;
 }
 

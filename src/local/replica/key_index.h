@@ -101,6 +101,8 @@ class KeyIndex final : public Part, public LogFollower {
   // Counts are true of this instant.
   std::uint64_t as_of_ms() const { return as_of_ms_; }
   std::uint64_t rows_read() const { return rows_read_; }
+  // So many keys have left the counts by their TTL since this start.
+  std::uint64_t expired_keys() const { return expired_keys_; }
 
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
@@ -175,6 +177,7 @@ class KeyIndex final : public Part, public LogFollower {
   std::size_t allowance_ = 0;  // Refresh may read so many until it is renewed.
   Instant next_allowance_{};
   std::uint64_t rows_read_ = 0;
+  std::uint64_t expired_keys_ = 0;
 };
 
 }  // namespace meridian::local

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "local/replica/key_uses.h"
 #include "node/transactions/transaction.h"
 
 namespace meridian::node {
@@ -13,6 +14,9 @@ constexpr Duration kBetweenEvictionSteps = std::chrono::milliseconds(1);
 constexpr Duration kEvictionTimeout = std::chrono::seconds(5);
 constexpr Duration kAfterFailedEviction = std::chrono::seconds(1);
 constexpr Duration kStampsAheadMax = std::chrono::seconds(10);
+constexpr Duration kUsesGatherFor = std::chrono::milliseconds(20);
+// A period of uses ends once this part of a node's share has been written.
+constexpr std::uint64_t kPeriodsPerShare = 16;
 // A plan is made early once this part of the budget has been written.
 constexpr std::uint64_t kPlansPerBudget = 50;
 // A plan visits this part of the partitions, and then the cutoff is worked out again.
@@ -42,16 +46,53 @@ Evictor::Evictor(EvictionOptions options, local::Replica& replica, local::Orderi
   replica_.WatchValues(std::bind_front(&Evictor::OnValue, this));
 }
 
+void Evictor::NoteUse(Token token, std::uint64_t time) {
+  uses_.Note(token, time);
+  if (const auto due = is_still_due_.find(token); due != is_still_due_.end()) due->second = false;
+}
+
 void Evictor::OnRequest(Moment now, const KeyRequest& request) {
-  if (!caches_.contains(request.partition.placement)) return;
+  const auto at = caches_.find(request.partition.placement);
+  if (at == caches_.end()) return;
+  Period& period = at->second.period;
+  const std::uint64_t time = crdt::Stamp::Of(now.wall).packed;
+  const std::uint64_t share_bytes = ring_.topology().FindPlacement(at->first)->evict_above /
+                                    std::max<std::size_t>(ring_.Nodes().size(), 1);
+  if (now.monotonic >= period.ends || period.written_bytes > share_bytes / kPeriodsPerShare)
+    period = {time, now.monotonic + options_.use_lasts_for, 0, std::move(period.unannounced)};
   const auto note = [&](Token token) {
-    uses_.Note(token, crdt::Stamp::Of(now.wall).packed);
-    if (const auto due = is_still_due_.find(token); due != is_still_due_.end()) due->second = false;
+    const std::uint64_t last = uses_.LastOf(token);
+    if (last >= period.began && last <= time && !is_still_due_.contains(token)) return;
+    NoteUse(token, time);
+    if (period.unannounced.size() < options_.announced_max)
+      period.unannounced.push_back({token.value});
+    announces_at_ = std::min(announces_at_, now.monotonic + kUsesGatherFor);
   };
   // Whatever may write counts too, because it may turn out only to read.
   note(request.row.token());
   if (const auto* const step = api::WriteIn<api::Transact>(request.command)) {
     for (const Bytes& key : step->more_keys) note(TokenOf(request.row.space, key));
+  }
+}
+
+void Evictor::OnKeysUsed(Moment now, const local::KeysUsed& used) {
+  if (!caches_.contains(used.placement)) return;
+  for (const Fixed64 token : used.tokens) NoteUse({token.value}, crdt::Stamp::Of(now.wall).packed);
+}
+
+// A cache that is less than half full evicts nothing soon. A key that has been written meanwhile
+// travels with its own timestamp.
+void Evictor::Announce(Moment now) {
+  announces_at_ = kNever;
+  for (auto& [id, cache] : caches_) {
+    local::KeysUsed used{id, std::exchange(cache.period.unannounced, {})};
+    std::erase_if(used.tokens, [&](Fixed64 token) { return uses_.LastOf({token.value}) == 0; });
+    if (used.tokens.empty() || 2 * cache.estimated_bytes < cache.budget_bytes) continue;
+    if (!ring_.Supports(Capability::kWholeEvictions)) continue;
+    local::SendUsesToPrimaries(ring_, replica_.turn(), used);
+    const std::vector<ProcessId> gateways = gateways_.Candidates(now.monotonic);
+    if (!gateways.empty() && ring_.topology().FindPlacement(id)->replicas.size() > 1)
+      replica_.turn().Send(gateways.front(), local::Pack(used));
   }
 }
 
@@ -66,6 +107,7 @@ void Evictor::OnValue(crdt::PartitionKey partition, Token token, const crdt::Row
   const std::uint64_t bytes = key.key.size() + LiveBytesOf(key.element, row);
   cache.shares[partition.partition].written_bytes += bytes;
   cache.unplanned_bytes += bytes;
+  cache.period.written_bytes += bytes;
   if (cache.budget_bytes != 0 && cache.unplanned_bytes > cache.budget_bytes / kPlansPerBudget)
     next_ = {};
   if (const auto due = is_still_due_.find(token); due != is_still_due_.end()) due->second = false;
@@ -95,7 +137,9 @@ bool Evictor::MayEvict(Moment now, crdt::PartitionKey partition) const {
 
 void Evictor::Plan(Moment now, const topology::Placement& placement) {
   Cache& cache = caches_[placement.id];
-  cache = {.shares = std::move(cache.shares), .evicted_keys = cache.evicted_keys};
+  cache = {.shares = std::move(cache.shares),
+           .period = std::move(cache.period),
+           .evicted_keys = cache.evicted_keys};
   std::vector<std::pair<std::uint64_t, PartitionId>> gains;
   std::vector<const AgeHistogram*> ages;
   const std::uint32_t partitions = ring_.topology().partitions();
@@ -110,7 +154,6 @@ void Evictor::Plan(Moment now, const topology::Placement& placement) {
     }
     cache.budget_bytes += placement.evict_above / partitions;
     cache.estimated_bytes += share.kept->bytes() + share.written_bytes;
-    cache.spared_bytes += share.spared_bytes;
     ages.push_back(&*share.kept);
     if (now.monotonic >= share.rests_until) gains.emplace_back(share.written_bytes, id);
   }
@@ -125,10 +168,7 @@ void Evictor::Plan(Moment now, const topology::Placement& placement) {
 }
 
 void Evictor::BeginVisit(crdt::PartitionKey partition) {
-  Cache& cache = caches_.at(partition.placement);
-  Share& share = cache.shares[partition.partition];
-  cache.spared_bytes -= std::exchange(share.spared_bytes, 0);
-  share.written_bytes = 0;
+  caches_.at(partition.placement).shares[partition.partition].written_bytes = 0;
   visit_.emplace(Visit{partition, {partition, ring_.topology().partition_bits}});
 }
 
@@ -156,17 +196,10 @@ void Evictor::Judge(Moment now, Visit& visit, const CacheScan::Key& key) {
   const Token token = key.name.token();
   if (is_still_due_.contains(token) || ring_.topology().FindNamespace(key.name.space) == nullptr)
     return;
-  Cache& cache = caches_.at(visit.partition.placement);
-  const std::uint64_t written = AgeOrderOf(now, key.written);
-  if (written >= cache.cutoff) return visit.kept.Add(written, key.bytes);
-  const std::uint64_t used = uses_.LastOf(token);
-  const bool is_spared =
-      used >= cache.cutoff &&
-      cache.spared_bytes + key.bytes <= PercentOf(options_.spared_percent, cache.budget_bytes);
-  if (!is_spared) return Evict(now, {visit.partition, token, key.bytes}, key);
-  cache.spared_bytes += key.bytes;
-  cache.shares[visit.partition.partition].spared_bytes += key.bytes;
-  visit.kept.Add(used, key.bytes);
+  const std::uint64_t used =
+      std::max(AgeOrderOf(now, key.written), AgeOrderOf(now, {uses_.LastOf(token)}));
+  if (used >= caches_.at(visit.partition.placement).cutoff) return visit.kept.Add(used, key.bytes);
+  Evict(now, {visit.partition, token, key.bytes}, key);
 }
 
 // A write that comes earlier in the delete's own batch has not reached the replica yet.
@@ -208,7 +241,8 @@ bool Evictor::IsBlocked() const {
 }
 
 void Evictor::Tick(Moment now) {
-  if (now.monotonic < NextDeadline()) return;
+  if (now.monotonic >= announces_at_) Announce(now);
+  if (now.monotonic < NextStep()) return;
   if (!visit_ && planned_.empty()) {
     for (const topology::Placement& placement : ring_.topology().placements) {
       if (placement.IsCache()) Plan(now, placement);
@@ -231,7 +265,7 @@ void Evictor::Tick(Moment now) {
 }
 
 Instant Evictor::NextDeadline() const {
-  return IsBlocked() ? kNever : next_;
+  return std::min(NextStep(), announces_at_);
 }
 
 void Evictor::Describe(api::Report& report) const {

@@ -1,11 +1,12 @@
 // Keeps each placement with `evict_above` near that size (docs/adr/0076-eviction.md).
 //
 //     what its last scans kept + what was written since  >  the share of its partitions
-//       ──> the cutoff: the time after which that share was written
+//       ──> the cutoff: the time after which that share was written or read
 //       ──> scan the partitions with the most to gain, and delete the keys from before the cutoff
 //
 // The cutoff follows from the newest keys alone. So all regions find about the same one, whatever
-// any of them has evicted already. Nothing of this is stored.
+// any of them has evicted already. For that, nodes announce the keys that are read
+// (local/messages/use_messages.h). Nothing of this is stored.
 
 #pragma once
 
@@ -17,10 +18,12 @@
 #include <vector>
 
 #include "api/report.h"
+#include "local/messages/use_messages.h"
 #include "local/ordered/ordering.h"
 #include "node/eviction/age_histogram.h"
 #include "node/eviction/cache_scan.h"
 #include "node/eviction/recent_uses.h"
+#include "node/homes/gateway_choice.h"
 #include "node/requests/eviction_options.h"
 #include "node/requests/key_request.h"
 #include "node/requests/tickets.h"
@@ -39,6 +42,8 @@ class Evictor {
 
   // A client's request is about to run here.
   void OnRequest(Moment now, const KeyRequest& request);
+  void OnKeysUsed(Moment now, const local::KeysUsed& used);
+  void Heard(Moment now, ProcessId gateway) { gateways_.Heard(now.monotonic, gateway); }
   // Returns false if the outcome is not that of an eviction.
   bool OnOutcome(Moment now, const local::BatchOutcome& outcome);
   void FollowView();
@@ -51,16 +56,22 @@ class Evictor {
  private:
   struct Share {
     std::optional<AgeHistogram> kept{};  // This is unset until the partition has been scanned.
-    std::uint64_t spared_bytes = 0;      // So much of that was kept only because it had been read.
     std::uint64_t written_bytes = 0;     // So much has come since that scan began.
     Instant rests_until{};
   };
+  // Within one period, only the first use of a key counts.
+  struct Period {
+    std::uint64_t began = 0;  // This is a packed timestamp.
+    Instant ends{};
+    std::uint64_t written_bytes = 0;
+    std::vector<Fixed64> unannounced{};
+  };
   struct Cache {
     std::map<PartitionId, Share> shares{};
-    // These four are about the partitions that this node led at its last plan.
+    Period period{};
+    // These three are about the partitions that this node led at its last plan.
     std::uint64_t budget_bytes = 0;
     std::uint64_t estimated_bytes = 0;
-    std::uint64_t spared_bytes = 0;
     std::uint64_t cutoff = 0;
     std::uint64_t unplanned_bytes = 0;  // So much has been written since then.
     std::uint64_t evicted_keys = 0;
@@ -78,6 +89,9 @@ class Evictor {
 
   void OnValue(crdt::PartitionKey partition, Token token, const crdt::RowKey& key,
                const crdt::Row& row);
+  void NoteUse(Token token, std::uint64_t time);
+  void Announce(Moment now);
+  Instant NextStep() const { return IsBlocked() ? kNever : next_; }
   bool MayEvict(Moment now, crdt::PartitionKey partition) const;
   void Plan(Moment now, const topology::Placement& placement);
   void BeginVisit(crdt::PartitionKey partition);
@@ -99,7 +113,9 @@ class Evictor {
   ReadGate gate_;
   std::map<std::uint64_t, Victim> victims_;  // These are keyed by the tickets of their deletes.
   std::map<Token, bool> is_still_due_;       // A victim that is used meanwhile stays.
-  RecentUses uses_;
+  RecentUses uses_{options_.uses_max};
+  GatewayChoice gateways_{ring_};
+  Instant announces_at_ = kNever;
   Instant next_{};
   std::uint64_t evicted_keys_ = 0;
 };

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <vector>
@@ -12,10 +13,12 @@ namespace meridian::node {
 
 class RecentUses {
  public:
+  explicit RecentUses(std::size_t capacity) : set_count_(std::max<std::size_t>(capacity / 2, 1)) {}
+
   // Times are the packed timestamps of versions.
   void Note(Token token, std::uint64_t time) {
-    sets_.resize(kSets);
-    auto& [first, second] = sets_[token.value % kSets];
+    sets_.resize(set_count_);
+    auto& [first, second] = sets_[token.value % set_count_];
     const bool takes_second =
         second.token == token || (first.token != token && second.time < first.time);
     (takes_second ? second : first) = {token, time};
@@ -23,26 +26,26 @@ class RecentUses {
   // A write leaves its own timestamp. Its place is freed, so a flood of writes displaces few reads.
   void OnWritten(Token token, std::uint64_t time) {
     if (sets_.empty()) return;
-    for (Use& use : sets_[token.value % kSets]) {
+    for (Use& use : sets_[token.value % set_count_]) {
       if (use.token == token && use.time <= time) use = {};
     }
   }
   // Returns 0 if none is remembered.
   std::uint64_t LastOf(Token token) const {
     if (sets_.empty()) return 0;
-    for (const Use& use : sets_[token.value % kSets]) {
+    for (const Use& use : sets_[token.value % set_count_]) {
       if (use.token == token) return use.time;
     }
     return 0;
   }
 
  private:
-  static constexpr std::size_t kSets = std::size_t{1} << 15;
   struct Use {
     Token token{};
     std::uint64_t time = 0;
   };
 
+  const std::size_t set_count_;
   std::vector<std::array<Use, 2>> sets_;
 };
 

@@ -181,6 +181,7 @@ void HomeService::OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer an
                               const types::HomeEffects& effects) {
   for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
   closed_.erase(effects.space);
+  expired_keys_ += effects.expired_keys;
   if (effects.progress) swept_.insert(effects.space);
   sweeper_.OnEffects(now, effects);
   std::optional<api::ClientAnswer> due =

@@ -112,6 +112,7 @@ class HomeService {
   RowJournals& journals() { return *journals_; }
   // So many requests wait here for an element, and not for this node.
   std::size_t blocked() const { return waiters_.size(); }
+  std::uint64_t expired_keys() const { return expired_keys_; }
   bool IsIdle() const { return requests_.waiting() == 0; }
 
  private:
@@ -133,6 +134,7 @@ class HomeService {
   AwaitedDatabases awaited_;
   std::set<NamespaceId> closed_;  // The last sweep has found these closed for a restore.
   std::set<NamespaceId> swept_;   // Some sweep has found these open.
+  std::uint64_t expired_keys_ = 0;
   // These two are behind pointers, so that the users of a node need not compile their headers.
   const std::unique_ptr<HomeLogs> logs_;
   const std::unique_ptr<RowJournals> journals_;

@@ -274,6 +274,7 @@ void Forwarder::AskForClock(Moment now, std::uint64_t id, ProcessId at, std::uin
 
 bool Forwarder::TakeProbe(Instant now, ProcessId peer) {
   Instant& probed_at = peers_[peer].probed_at;
+  if (choice_.TakeProbeOfLink(now, {peer.number})) return true;
   if (!choice_.IsQuiet(now, {peer.number}) || probed_at > now - kBetweenProbes) return false;
   probed_at = now;
   choice_.Asked(now, {peer.number});
@@ -330,6 +331,7 @@ void Forwarder::OnClock(Moment now, RequestMap::iterator at, const Bytes& answer
 }
 
 void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded) {
+  choice_.Answered({from.number});
   if (const auto asker = requests_.find(ClockIdOf(forwarded.id)); asker != requests_.end()) {
     if (asker->second.at == from) OnClock(now, asker, forwarded.answer);
     return;
@@ -376,6 +378,7 @@ bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& ans
 }
 
 void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused) {
+  choice_.Answered({from.number});
   if (OnGroupRefused(now, from, refused)) return;
   OnPeerIncarnation(from, refused.incarnation);
   auto at = requests_.find(refused.id);
@@ -422,6 +425,15 @@ void Forwarder::FollowView(Moment now) {
     if (request.at == ProcessId{}) refused.push_back(id);
   }
   for (const std::uint64_t id : refused) Try(now, requests_.find(id));
+}
+
+// No command goes to an unreachable peer, so only a probe finds that its link is back.
+void Forwarder::Heard(Moment now, NodeId peer) {
+  choice_.Heard(now.monotonic, peer);
+  if (!choice_.IsUnreachable(peer) || !choice_.TakeProbeOfLink(now.monotonic, peer)) return;
+  const ProcessId process = ring_.Process(peer);
+  AskForClock(now, 0, process, peers_[process].incarnation,
+              now.monotonic + SequencerChoice::kSilent);
 }
 
 void Forwarder::Tick(Moment now) {

@@ -87,6 +87,8 @@ class Forwarder {
   bool IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const;
   // Whether a primary is to pass on a request that needs no sequencer, because of its own disk.
   bool HasFitterPrimary(const KeyRequest& request) const;
+  // Call this for any message of the peer.
+  void Heard(Moment now, NodeId peer);
   SequencerChoice& choice() { return choice_; }
   void OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded);
   void OnForwarded(Moment now, ProcessId from, local::ForwardedGroup answers);

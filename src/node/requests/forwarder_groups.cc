@@ -130,6 +130,7 @@ bool Forwarder::OnGroupRefused(Moment now, ProcessId from, local::ForwardRefused
 }
 
 void Forwarder::OnForwarded(Moment now, ProcessId from, local::ForwardedGroup answers) {
+  choice_.Answered({from.number});
   const auto at = groups_.find(answers.id);
   Group* const group = at != groups_.end() && at->second.at == from ? &at->second : nullptr;
   const auto member_of = [group](std::uint64_t id) -> Member* {

@@ -10,6 +10,9 @@ namespace {
 constexpr Duration kExcusedSilenceMost = std::chrono::seconds(4);
 // A peer that still answers so long after its return is not running its lost command again.
 constexpr Duration kRunsAgainWithin = std::chrono::milliseconds(500);
+constexpr Duration kLinkIsDoubtedAfter = std::chrono::milliseconds(500);
+constexpr Duration kBetweenProbesOfALink = std::chrono::milliseconds(200);
+constexpr int kLostProbesOfABrokenLink = 8;
 
 }  // namespace
 
@@ -28,11 +31,33 @@ void SequencerChoice::Heard(Instant now, NodeId peer) {
 void SequencerChoice::OnStarted(NodeId peer) {
   Peer& known = peers_[peer];
   known.excused_until = known.starting_until = Instant::min();
+  Answered(peer);
 }
 
 void SequencerChoice::Asked(Instant now, NodeId peer) {
-  Instant& asked_at = peers_[peer].asked_at;
-  asked_at = std::min(asked_at, now);
+  Peer& known = peers_[peer];
+  known.asked_at = std::min(known.asked_at, now);
+  if (known.probes_link_at == kNever) known.probes_link_at = now + kLinkIsDoubtedAfter;
+}
+
+void SequencerChoice::Answered(NodeId peer) {
+  Peer& known = peers_[peer];
+  known.probes_link_at = kNever;
+  known.lost_probes = 0;
+}
+
+// A quiet peer is probed anyway, and may be running a long command.
+bool SequencerChoice::TakeProbeOfLink(Instant now, NodeId peer) {
+  Peer& known = peers_[peer];
+  if (now < known.probes_link_at || (IsQuiet(now, peer) && !IsUnreachable(peer))) return false;
+  known.probes_link_at = now + kBetweenProbesOfALink;
+  known.lost_probes = std::min(known.lost_probes + 1, kLostProbesOfABrokenLink);
+  return true;
+}
+
+bool SequencerChoice::IsUnreachable(NodeId peer) const {
+  const auto known = peers_.find(peer);
+  return known != peers_.end() && known->second.lost_probes == kLostProbesOfABrokenLink;
 }
 
 bool SequencerChoice::IsQuiet(Instant now, NodeId peer) const {
@@ -45,7 +70,8 @@ bool SequencerChoice::IsSilent(Instant now, NodeId peer, Duration extra) const {
   if (known == peers_.end()) return false;
   const Peer& one = known->second;
   const bool is_overdue = one.asked_at <= now - kSilent - extra;
-  return now < one.starting_until || (is_overdue && one.excused_until <= now);
+  const bool is_unreachable = one.lost_probes == kLostProbesOfABrokenLink && extra < kSilent;
+  return now < one.starting_until || is_unreachable || (is_overdue && one.excused_until <= now);
 }
 
 std::pair<bool, Fitness> SequencerChoice::RankOf(Instant now, NodeId node) const {

@@ -9,6 +9,9 @@
 // A peer that speaks again after such a silence may have run a long command, which the takeover has
 // made it lose. So a silence that begins soon after is excused, or it would lose that command again
 // and again.
+//
+// Hearing a peer is not reaching it. One that speaks, but answers neither commands nor probes,
+// counts as silent until it answers again.
 
 #pragma once
 
@@ -44,6 +47,12 @@ class SequencerChoice {
   // The peer was sent something that it answers.
   void Asked(Instant now, NodeId peer);
 
+  // The peer has answered something, so what is sent to it arrives.
+  void Answered(NodeId peer);
+  // Returns whether it has left questions open for so long that it is to be probed now.
+  bool TakeProbeOfLink(Instant now, NodeId peer);
+  bool IsUnreachable(NodeId peer) const;
+
   bool IsQuiet(Instant now, NodeId peer) const;
   // The peer may take `extra` longer than usual to speak.
   bool IsSilent(Instant now, NodeId peer, Duration extra = {}) const;
@@ -72,6 +81,8 @@ class SequencerChoice {
     Instant excused_at = Instant::min();
     Instant excused_until = Instant::min();
     Instant starting_until = Instant::min();
+    Instant probes_link_at = kNever;  // This is set while a question is open.
+    int lost_probes = 0;
   };
 
   const local::Liveness& liveness_;

@@ -209,7 +209,8 @@ std::uint64_t TransactionKey::Remove(Kind kind, std::span<const Bytes> names) {
 void TransactionKey::Clear(Kind kind) {
   if (kind != Kind::kRegister) {
     if (run_.Allows(api::Clear{OnElement(), kind})) writes_.Clear(kind);
-  } else if (writes_.Holds(kind) && run_.Allows(api::Delete{OnElement(), {}})) {
+  } else if ((writes_.Holds(kind) || run_.EndsEras()) &&
+             run_.Allows(api::Delete{OnElement(), {}})) {
     writes_.DeleteValue();
   }
 }

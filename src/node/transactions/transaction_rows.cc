@@ -217,9 +217,9 @@ void TransactionRows::MoveWritesTo(local::RangeDecision& decided) {
     crdt::Row& row = rows_.find(element)->second;
     MERIDIAN_CHECK(!row.versions.empty());  // The first is the one that this run has written.
     before.context = std::move(row.context);
-    // The run may have deleted a field before it gave it a timer.
-    const bool replaces_values =
-        !element.empty() && std::ranges::none_of(row.versions, &crdt::Version::HasClientValue);
+    // The run may have deleted a field, or evicted a value, before it gave it a timer.
+    const bool replaces_values = (!element.empty() || run_.is_eviction) &&
+                                 std::ranges::none_of(row.versions, &crdt::Version::HasClientValue);
     crdt::Version& version = row.versions.front();
     decided.decision.writes.push_back({decided.keys.size(), std::move(version.value),
                                        version.expires_ms, version.stamp, version.lineage,

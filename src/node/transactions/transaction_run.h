@@ -51,6 +51,8 @@ struct TransactionRun {
   Random Dice();
   // Whether several regions write under `merge: strict`, so that a write must merge exactly.
   bool MustMergeExactly() const;
+  // Whether its deletes also take the concurrent updates of the key, as those of an eviction do.
+  bool EndsEras() const { return is_eviction && ring.Supports(Capability::kWholeEvictions); }
 
   local::LocalRows& copy;
   const topology::Ring& ring;

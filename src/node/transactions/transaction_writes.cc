@@ -14,6 +14,15 @@ namespace {
 // A young cell is open even if this region has forgotten the last fold.
 constexpr std::uint64_t kSecondsOfACell = crdt::kIdSecondsMin / 2;
 
+// Hides every version of the extent's eras, also those that are written later.
+void CloseEras(crdt::Header& header, const types::Extent& extent) {
+  std::erase_if(header.timers, [&](const crdt::Timer& old) {
+    return old.deadline_ms == crdt::kLongAgo && old.era <= extent.highest_era;
+  });
+  header.timers.push_back({0, extent.highest_era, crdt::kLongAgo, extent.latest});
+  header.SortTimers();
+}
+
 }  // namespace
 
 types::KeyView TransactionWrites::ViewOfValue() {
@@ -27,9 +36,13 @@ crdt::Stamp TransactionWrites::StampFor(ByteView element, crdt::Stamp floor) {
 }
 
 types::Extent TransactionWrites::ExtentOfText(Kind kind) {
-  if (!crdt::HasMaxima(kind) || !run_.MustMergeExactly()) return {};
+  const bool is_evicted_count =
+      kind == Kind::kCounter && run_.space.policy == crdt::Policy::kLww && run_.EndsEras();
+  if (!is_evicted_count && (!crdt::HasMaxima(kind) || !run_.MustMergeExactly())) return {};
   const crdt::Version* const shown = crdt::LastWriteIn(rows_.Find({}), run_.now_ms());
-  const bool is_text = shown != nullptr && types::HyperLogLog::IsText(*shown->value);
+  if (shown == nullptr) return {};
+  const bool is_text = is_evicted_count ? types::AmountIn(*shown->value).has_value()
+                                        : types::HyperLogLog::IsText(*shown->value);
   return is_text ? tallies_.GlanceAt(Kind::kRegister) : types::Extent{};
 }
 
@@ -72,8 +85,23 @@ void TransactionWrites::Put(ByteView element, Bytes value, std::uint64_t expires
   if (crdt::HasFields(kind)) DeleteCells(kind, element);
 }
 
+// An evicted counter takes the increments of all earlier eras along. So the concurrent values of
+// those eras have to go too, or one would show without its increments.
 void TransactionWrites::DeleteValue() {
+  types::Extent ended;
+  const crdt::Version* const mark =
+      run_.EndsEras() ? rows_.OwnVersionOf(crdt::LifeElement(Kind::kCounter)) : nullptr;
+  if (mark != nullptr && run_.space.policy == crdt::Policy::kLww) {
+    ended.latest = mark->stamp;
+    for (const crdt::Timer& timer : rows_.ViewOf(Kind::kCounter).HeaderOf(Kind::kCounter).timers) {
+      if (timer.deadline_ms == crdt::kLongAgo) ended.Merge({true, timer.era, timer.era});
+    }
+  }
   if (Holds(Kind::kRegister)) DeleteRow({}, {run_.space.policy, run_.now_ms()});
+  if (!ended.exists) return;
+  crdt::Header header;
+  CloseEras(header, ended);
+  tallies_.Write({}, {{}, StampFor({}, ended.latest), Encode(header), 0, {}, true});
 }
 
 // The cell belongs to the actor of the sequencer's dots, which holds all that it has written. A
@@ -215,16 +243,14 @@ bool TransactionWrites::Remove(Kind kind, ByteView element) {
   return DeleteRows(kind, types::RowsOf(kind, element));
 }
 
-// A concurrent write of a block repeats the maxima that it has seen, so it must go with them.
+// A concurrent write of a block repeats the maxima that it has seen, so it must go with them. After
+// an eviction, any concurrent update would be a part of a key.
 types::KeyView TransactionWrites::ViewForDelete(Kind kind, const types::Extent& extent) {
   types::KeyView view = rows_.ViewOf(kind);
-  if (!crdt::HasMaxima(kind) || !extent.exists || !run_.MustMergeExactly()) return view;
+  const bool closes = run_.EndsEras() || (crdt::HasMaxima(kind) && run_.MustMergeExactly());
+  if (!closes || !extent.exists) return view;
   crdt::Header header = view.HeaderOf(kind);
-  std::erase_if(header.timers, [&](const crdt::Timer& old) {
-    return old.deadline_ms == crdt::kLongAgo && old.era <= extent.highest_era;
-  });
-  header.timers.push_back({0, extent.highest_era, crdt::kLongAgo, extent.latest});
-  header.SortTimers();
+  CloseEras(header, extent);
   view.SetHeader(kind, std::move(header));
   return view;
 }

@@ -49,7 +49,8 @@ class TransactionWrites {
   // The view's header is what the value's timers say.
   types::KeyView ViewOfValue();
   crdt::Stamp StampFor(ByteView element, crdt::Stamp floor);
-  // Returns that of a HyperLogLog's text, where its blocks have to share its era.
+  // Returns that of the value, if this kind shares its era: a HyperLogLog's text for its blocks,
+  // and a number that is being evicted for its increments.
   types::Extent ExtentOfText(Kind kind);
   types::Extent ExtentForWrite(Kind kind);
   void WriteElement(ByteView element, crdt::Version version);

@@ -59,6 +59,7 @@ struct HomeEffects {
   std::vector<NamespaceId> littered{};  // These databases have something new to be erased.
   std::vector<Bytes> notifications{};   // These are bodies of broadcasts.
   std::optional<Progress> progress{};
+  std::uint64_t expired_keys = 0;  // So many were removed because their TTL had passed.
 
   // The rest is for a home with a log.
   PlacementId placement{};

@@ -152,7 +152,7 @@ bool HomeKey::Change(Watch watch) {
   if (!unit.AdmitChange()) return false;
   NoteChange();
   for (Tree& tree : std::exchange(dead_trees_, {})) tree.Clear();
-  is_dead_ = false;
+  if (std::exchange(is_dead_, false) && stored_ != Stored::kFlushed) ++unit.effects.expired_keys;
   unit.has_changed = is_changed_ = true;
   needs_new_version_ |= watch == Watch::kSees;
   return true;

@@ -120,6 +120,7 @@ std::optional<SlotRefusal> HomeSlot::Commit() {
   AppendAll(own.deadlines, effects_.deadlines);
   AppendAll(own.littered, effects_.littered);
   AppendAll(own.notifications, effects_.notifications);
+  effects_.expired_keys += own.expired_keys;
   selected_ = nullptr;
   databases_.clear();
   return std::nullopt;

@@ -39,6 +39,7 @@ template struct TaggedCodec<wan::RegionHomeRequest>;
 template struct TaggedCodec<wan::RegionHomeAnswer>;
 template struct TaggedCodec<wan::RegionPublication>;
 template struct TaggedCodec<wan::RegionHomeLog>;
+template struct TaggedCodec<wan::RegionKeysUsed>;
 
 namespace wan {
 

@@ -18,6 +18,7 @@
 #include "local/messages/feed_messages.h"
 #include "local/messages/fill_messages.h"
 #include "local/messages/home_messages.h"
+#include "local/messages/use_messages.h"
 #include "wan/messages/region_audit_messages.h"
 
 namespace meridian::wan {
@@ -332,6 +333,11 @@ struct RegionHomeLog : local::HomeLogMessage {
   static constexpr std::uint8_t kNumber = 104;
 };
 
+// From format 6 on.
+struct RegionKeysUsed : local::KeysUsed {
+  static constexpr std::uint8_t kNumber = 105;
+};
+
 // Some of the dots that the receiver's region lacks, and that the node `source` has trimmed.
 struct RegionTrimmed {
   static constexpr std::uint8_t kNumber = 89;
@@ -472,7 +478,7 @@ using WanMessage =
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
                  LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
                  AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
-                 RegionPublication, RegionHomeLog>;
+                 RegionPublication, RegionHomeLog, RegionKeysUsed>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

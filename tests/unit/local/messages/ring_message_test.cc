@@ -269,6 +269,7 @@ const std::map<std::string, RingMessage>& Examples() {
     all.merge(CollectionExamples());
     all.merge(OrderExamples());
     all.merge(HealthExamples());
+    all.emplace("keys_used", KeysUsed{{4}, {{7}, {300}}});
     return all;
   }();
   return kExamples;
@@ -281,6 +282,7 @@ std::map<std::string, Bytes> Golden() {
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format3.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format4.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format5.txt").rdbuf()
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format6.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_protocol4.txt").rdbuf();
   EXPECT_TRUE(in);
   std::map<std::string, Bytes> golden;
