@@ -32,7 +32,9 @@
 #include "local/transfer/disk_owner.h"
 #include "node/ring_node.h"
 #include "node/standbys/home_logs.h"
+#include "node/status/cluster_map.h"
 #include "redis/program.h"
+#include "topology/databases.h"
 #include "usage_error.h"
 #include "wiring/process.h"
 #include "wiring/revocations.h"
@@ -61,6 +63,8 @@ struct Arguments {
 
 // A note of an overwritten dot has 16 bytes, which come out of the reserve.
 constexpr std::uint64_t kBudgetBytesPerNote = 512;
+// The uses of cached keys take at most 1/64 of the budget, and are cleared within one turn.
+constexpr std::size_t kKeyUsesMax = std::size_t{1} << 22;
 // A summary with a small score index has a few KiB, and twice as many are kept while in use.
 constexpr std::uint64_t kBudgetBytesPerSummary = 32 * 1024;
 
@@ -97,6 +101,22 @@ std::vector<Message> SignsOfLifeIn(const topology::Ring& ring) {
   return signs;
 }
 
+// The connections' threads cannot ask the machine for these.
+void PublishForRedis(Process& process, const node::RingNode& machine) {
+  static constexpr Duration kBetweenSlotMaps = std::chrono::milliseconds(200);
+  process.driver().AfterTurn([&, next = Instant()]() mutable {
+    process.SetEndedKeys({machine.evicted_keys(), machine.expired_keys()});
+    const topology::Topology& topology = machine.ring().topology();
+    if (!topology.redis_sharded || io::Now().monotonic < next) return;
+    next = io::Now().monotonic + kBetweenSlotMaps;
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology);
+    const bool has_map = machine.ring().IsKnown() && !databases.empty() && databases[0] != nullptr;
+    process.SetShards(
+        has_map ? node::ClusterMapOf(machine.ring(), machine.liveness(), databases[0]->placement)
+                : api::ClusterMap());
+  });
+}
+
 void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.receiver.bytes_per_second = arguments.fill_mb * 1'000'000;
   options.receiver.bytes_per_second_gently = arguments.move_mb * 1'000'000;
@@ -113,6 +133,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.coordinator.bytes_max = options.batch_answers_bytes_max = 2 * plan.queue_bytes;
   options.parked_messages_bytes_max = plan.queue_bytes / 2;
   options.key_index.buckets_max = arguments.memory_bytes / 4096;  // At most 1/64 of the budget.
+  options.eviction.uses_max = std::min<std::size_t>(arguments.memory_bytes / 1024, kKeyUsesMax);
   options.summaries.cached_max =
       std::min(options.summaries.cached_max, arguments.memory_bytes / kBudgetBytesPerSummary);
   options.summaries.score_bytes_max = arguments.memory_bytes / 16;
@@ -298,7 +319,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
-  process.driver().AfterTurn([&] { process.SetEvictedKeys(machine.evicted_keys()); });
+  PublishForRedis(process, machine);
   if (!process.OpenRedis(topology, node, machine.loading().why())) return kCannotStart;
   if (!process.OpenHttp(topology, node.http, ExtrasOf(own, arguments))) return kCannotStart;
   boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);

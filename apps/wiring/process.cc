@@ -520,7 +520,11 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Node
   driver_->AfterTurn([this, &why_loading, published = why_loading]() mutable {
     if (why_loading != published) why_loading_.Set(published = why_loading);
   });
-  redis_->UseEvictedKeys([this] { return evicted_keys_.load(std::memory_order_relaxed); });
+  redis_->UseEndedKeys([this] {
+    return redis::EndedKeys{evicted_keys_.load(std::memory_order_relaxed),
+                            expired_keys_.load(std::memory_order_relaxed)};
+  });
+  redis_->UseShards([this] { return shards_.Get(); });
   redis_->UseLoading([this] { return *why_loading_.Get(); });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());

@@ -89,9 +89,14 @@ class Process {
   bool OpenRedis(const topology::Topology& topology, const topology::Node& node,
                  const std::string& why_loading);
 
-  // INFO shows this.
-  void SetEvictedKeys(std::uint64_t count) {
-    evicted_keys_.store(count, std::memory_order_relaxed);
+  // INFO shows these.
+  void SetEndedKeys(redis::EndedKeys keys) {
+    evicted_keys_.store(keys.evicted, std::memory_order_relaxed);
+    expired_keys_.store(keys.expired, std::memory_order_relaxed);
+  }
+  // Cluster clients of a sharded database are redirected by this map.
+  void SetShards(api::ClusterMap map) {
+    if (map != *shards_.Get()) shards_.Set(std::move(map));
   }
 
   boost::asio::io_context& loop() { return loop_; }
@@ -170,7 +175,9 @@ class Process {
   ClientSteering steering_{log_};
   io::Published<ServedView> served_view_;
   io::Published<std::string> why_loading_;
+  io::Published<api::ClusterMap> shards_;
   std::atomic<std::uint64_t> evicted_keys_ = 0;
+  std::atomic<std::uint64_t> expired_keys_ = 0;
   io::ConnectionLoops connection_loops_;
   zmq::context_t zmq_;
   boost::asio::signal_set signals_;

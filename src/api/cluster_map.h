@@ -24,6 +24,7 @@ struct ClusterNode {
   std::uint16_t port = 0;
   bool is_up = true;
 
+  friend bool operator==(const ClusterNode&, const ClusterNode&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
     archive(name, host, port, is_up);
@@ -35,6 +36,7 @@ struct SlotRange {
   std::uint16_t last = 0;
   std::vector<std::uint32_t> nodes;  // places in ClusterMap::nodes; at least one
 
+  friend bool operator==(const SlotRange&, const SlotRange&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
     archive(first, last, nodes);
@@ -54,6 +56,12 @@ struct ClusterMap {
     }
     return std::nullopt;
   }
+  // Returns null if no range has the slot.
+  const ClusterNode* MasterOf(std::uint16_t slot) const {
+    const auto range = std::ranges::lower_bound(ranges, slot, {}, &SlotRange::last);
+    return range == ranges.end() ? nullptr : &nodes.at(range->nodes.at(0));
+  }
+  friend bool operator==(const ClusterMap&, const ClusterMap&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
     archive(epoch, nodes, ranges);

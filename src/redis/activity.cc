@@ -1,5 +1,7 @@
 #include "redis/activity.h"
 
+#include <algorithm>
+
 #include "redis/multi.h"
 #include "redis/shown_words.h"
 #include "redis/text.h"
@@ -11,6 +13,26 @@ namespace {
 bool HasRunItsQueue(const Call& call) {
   const Bytes& reply = call.reply.bytes();
   return call.queued && reply.starts_with('*') && !reply.starts_with("*-1");
+}
+
+// A number, such as a rank or a length, does not say whether its key was there.
+Lookups LookupsOf(const Call& call) {
+  const ByteView reply = call.reply.bytes();
+  if (reply.empty() || reply.starts_with('+')) return {};
+  const std::uint64_t keys = call.words.empty() ? 0 : call.words.size() - 1;
+  if (call.command->Has(kRepliesPerKey)) {
+    const std::uint64_t misses = std::min<std::uint64_t>(call.reply.CountNullValues(), keys);
+    return {keys - misses, misses};
+  }
+  if (reply.starts_with(':')) {
+    if (!call.command->Has(kSplitsBySlot)) return {};
+    const auto found = IntegerIn(reply.substr(1, reply.size() - 3)).value_or(0);
+    const std::uint64_t hits = std::min(static_cast<std::uint64_t>(found), keys);
+    return {hits, keys - hits};
+  }
+  const bool is_empty = reply[1] == '-' || (reply[1] == '0' && reply[0] != '$');
+  const bool is_miss = reply[0] == '_' || (reply[0] != ',' && is_empty);
+  return is_miss ? Lookups{0, 1} : Lookups{1, 0};
 }
 
 }  // namespace
@@ -43,6 +65,7 @@ void ReportEnded(const Call& call, Duration took) {
   const Instant now = call.now.monotonic;
   const bool has_failed = call.reply.bytes().starts_with('-');
   activity->Count(*call.command, has_failed ? Ending::kFailed : Ending::kDone, took, now);
+  if (call.command->use == Use::kReads && !has_failed) activity->CountLookups(LookupsOf(call));
   if (HasRunItsQueue(call)) {
     for (const std::vector<Bytes>& words : call.queued->commands) {
       activity->Count(*FindCommand(words[0]), Ending::kDone, {}, now);

@@ -25,6 +25,12 @@ struct CommandCounts {
   std::uint64_t failed = 0;
 };
 
+// How many reads of values have found something, and how many have not.
+struct Lookups {
+  std::uint64_t hits = 0;
+  std::uint64_t misses = 0;
+};
+
 // All totals are counted from the start of the process.
 struct Traffic {
   std::vector<CommandCounts> commands;  // These are in the order of AllCommands().
@@ -33,6 +39,7 @@ struct Traffic {
   std::uint64_t rejected_connections = 0;
   std::uint64_t input_bytes = 0;
   std::uint64_t output_bytes = 0;
+  Lookups lookups{};
 };
 
 struct ProcessUse {
@@ -52,6 +59,7 @@ class Activity {
   // This times the commands that are answered within one turn.
   virtual Instant Time() const = 0;
   virtual void Count(const RedisCommand& command, Ending ending, Duration took, Instant now) = 0;
+  virtual void CountLookups(Lookups lookups) = 0;
   virtual Traffic TrafficAt(Instant now) const = 0;
   virtual ProcessUse UseOfProcess() const = 0;
 

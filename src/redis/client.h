@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "api/access.h"
+#include "api/cluster_map.h"
 #include "base/command_limits.h"
 #include "base/merge_rules.h"
 #include "base/result.h"
@@ -84,6 +85,7 @@ struct Client {
   std::optional<bool> are_writes_synced;  // This too has a value once it has written.
   Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be
   bool has_asked_role = false;
+  std::shared_ptr<const api::ClusterMap> told_map;  // It was the last that CLUSTER has shown it.
 };
 
 // Whether its access token is not for all of the system.
@@ -94,6 +96,12 @@ inline bool IsForSomeSpaces(const Client& client) {
 inline bool IsReadOnly(const Client& client) {
   return client.grant && client.grant->role <= api::Role::kRead;
 }
+
+// These are counted on one node, from its start.
+struct EndedKeys {
+  std::uint64_t evicted = 0;
+  std::uint64_t expired = 0;
+};
 
 class Activity;
 class ScanPlaces;
@@ -129,17 +137,23 @@ struct Surroundings {
   std::function<bool()> is_cluster;
   // Why the region is loading (api/loading.h), or an empty string while it serves.
   std::function<std::string()> why_loading;
-  std::function<std::uint64_t()> evicted_keys;  // This node has evicted so many.
+  std::function<EndedKeys()> ended_keys;
+  // Returns the present map of database 0, if it is sharded. It has no ranges otherwise.
+  std::function<std::shared_ptr<const api::ClusterMap>()> shards;
   // Called before each command that may write. If it returns a reason, the connection ends with it.
   std::function<std::string_view(const Client&)> why_read_only;
   // This one must not be empty.
   std::function<std::shared_ptr<const SentinelView>()> sentinel = [] {
     return std::make_shared<const SentinelView>();
   };
-  // Returns whether a Sentinel client that has asked for that name is told of its master.
-  std::function<bool(const SentinelView&, const std::string& name, const SentinelNode&,
-                     const Client&)>
+  // A Sentinel client is told of that node, as the master of that name or as one of its replicas.
+  std::function<void(const SentinelView&, const std::string& name, const SentinelNode&,
+                     const Client&, SentinelRole)>
       refer;
+  // Whether the client has to find another sentinel, because it needs a home that is out of reach.
+  std::function<bool(const SentinelView&, const Client&)> is_turned_away;
+  // Whether this node was listed as a replica to the client's host, at about the time it connected.
+  std::function<bool(const Client&)> may_want_replica;
   // So many bytes of writes are on their way, of all connections with these surroundings.
   std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();
   // These lines of INFO tell of the operating system and the process.

@@ -101,6 +101,8 @@ void Conversation::Receive(Moment now, ByteView bytes, bool is_continued) {
   if (!bytes.empty()) parser_.Append(bytes);
   why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();
+  const bool is_sharded = around_.shards && !databases_.empty() && databases_[0].is_sharded;
+  shards_ = is_sharded ? around_.shards() : nullptr;
   if (around_.limits) {
     CommandLimits limits = around_.limits();
     limits_ = RespLimits::Of(limits);
@@ -207,7 +209,9 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   call.database.reads_nearest = client_.reads_nearest.value_or(call.database.reads_nearest) &&
                                 (call.database.is_home || !call.database.is_linearizable) &&
                                 !multi_.is_watching();
-  if (const std::string objection = ObjectionTo(call, command); !objection.empty()) {
+  std::string objection = ObjectionTo(call, command);
+  if (objection.empty() && shards_) objection = RedirectionOf(call);
+  if (!objection.empty()) {
     // A client may not look at this error, so its EXEC fails as after a WATCH without an answer.
     const bool watches = call.command != nullptr && call.command->multi_role == MultiRole::kWatch;
     if (watches && !IsStranger() && !multi_.queued_commands() &&
@@ -249,6 +253,16 @@ void Conversation::CountSubscriptions() {
   client_.channels = count(Topic::kChannel);
   client_.patterns = count(Topic::kPattern);
   client_.shard_channels = count(Topic::kShard);
+}
+
+std::string Conversation::RedirectionOf(const Call& call) {
+  if (client_.told_map) redirections_.OnTold(std::exchange(client_.told_map, {}));
+  const std::optional<std::uint16_t> slot =
+      client_.database == 0 ? SharedSlotOf(call) : std::nullopt;
+  if (!slot) return {};
+  const api::ClusterNode* const master = redirections_.Judge(call.now.monotonic, *slot, shards_);
+  if (master == nullptr) return {};
+  return "MOVED " + std::to_string(*slot) + ' ' + master->host + ':' + std::to_string(master->port);
 }
 
 bool Conversation::RefuseWrite(Call& call) {

@@ -22,6 +22,7 @@
 
 #include "redis/call.h"
 #include "redis/multi.h"
+#include "redis/redirections.h"
 #include "redis/reply_queue.h"
 #include "redis/resp_parser.h"
 #include "redis/running_keys.h"
@@ -149,6 +150,8 @@ class Conversation {
   void Feed(Bytes bytes);
   // Why it cannot be begun, as a reply; empty: it can.
   std::string ObjectionTo(const Call& call, const RespParser::Command& parsed) const;
+  // Returns the MOVED for a cluster client whose map is old, or an empty string.
+  std::string RedirectionOf(const Call& call);
   // Returns true if the call would write and must not, which ends the conversation.
   bool RefuseWrite(Call& call);
   void AddLastError(Moment now, ByteView error);
@@ -184,6 +187,8 @@ class Conversation {
   // them waits here until all before it have been replied to.
   std::optional<RespParser::Command> login_;
   std::size_t login_bytes_ = 0;
+  Redirections::Map shards_;  // This is null unless database 0 is sharded.
+  Redirections redirections_{around_.node};
   RunningKeys running_;
   Multi multi_;
   std::deque<Call> calls_;        // not replied to yet, in order

@@ -1,6 +1,7 @@
 #include "redis/reply.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <string>
 
 #include "base/double_text.h"
@@ -93,6 +94,20 @@ std::size_t Reply::size() const {
   std::size_t size = bytes_.size();
   for (const Bytes& reply : rest_) size += reply.size();
   return size;
+}
+
+std::size_t Reply::CountNullValues() const {
+  const auto is_null = [](ByteView value) {
+    return value.starts_with('_') || value.starts_with("$-");
+  };
+  auto nulls = static_cast<std::size_t>(std::ranges::count_if(rest_, is_null));
+  for (std::size_t at = bytes_.find('\n') + 1; at != 0 && at < bytes_.size();) {
+    const bool is_absent = is_null(ByteView(bytes_).substr(at));
+    const std::size_t skipped = is_absent ? 0 : std::strtoull(&bytes_[at + 1], nullptr, 10) + 2;
+    nulls += is_absent ? 1 : 0;
+    at = bytes_.find('\n', at) + 1 + skipped;
+  }
+  return nulls;
 }
 
 Bytes Reply::Take() {

@@ -58,6 +58,8 @@ class Reply {
   // This lacks what EndWith was given.
   const Bytes& bytes() const { return bytes_; }
   std::size_t size() const;
+  // Requires an array of strings and nulls, and counts the nulls.
+  std::size_t CountNullValues() const;
   Bytes Take();
   void MoveTo(ReplyQueue& queue);
 

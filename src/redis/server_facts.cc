@@ -121,21 +121,29 @@ InfoLines StatsSection(const Call& call) {
   const Traffic traffic = call.around->activity->TrafficAt(call.now.monotonic);
   std::uint64_t calls = 0;
   for (const CommandCounts& counts : traffic.commands) calls += counts.calls;
+  const EndedKeys ended = call.around->ended_keys ? call.around->ended_keys() : EndedKeys();
   return {{"total_connections_received", std::to_string(traffic.connections)},
           {"total_commands_processed", std::to_string(calls)},
           {"instantaneous_ops_per_sec", std::to_string(traffic.calls_last_second)},
           {"total_net_input_bytes", std::to_string(traffic.input_bytes)},
           {"total_net_output_bytes", std::to_string(traffic.output_bytes)},
           {"rejected_connections", std::to_string(traffic.rejected_connections)},
-          {"evicted_keys",
-           std::to_string(call.around->evicted_keys ? call.around->evicted_keys() : 0)}};
+          {"expired_keys", std::to_string(ended.expired)},
+          {"evicted_keys", std::to_string(ended.evicted)},
+          {"keyspace_hits", std::to_string(traffic.lookups.hits)},
+          {"keyspace_misses", std::to_string(traffic.lookups.misses)}};
 }
 
-InfoLines ReplicationSection(const Call&) {
-  return {{"role", "master"},
-          {"connected_slaves", "0"},
-          {"master_failover_state", "no-failover"},
-          {"repl_backlog_active", "0"}};
+// A client that wants a replica leaves a master, and one that wants a master leaves a replica. Both
+// stay with a server that names no role.
+InfoLines ReplicationSection(const Call& call) {
+  InfoLines lines = {{"role", "master"},
+                     {"connected_slaves", "0"},
+                     {"master_failover_state", "no-failover"},
+                     {"repl_backlog_active", "0"}};
+  const auto& may_want_replica = call.around->may_want_replica;
+  if (may_want_replica && may_want_replica(*call.client)) lines.erase(lines.begin());
+  return lines;
 }
 
 InfoLines CpuSection(const Call& call) {

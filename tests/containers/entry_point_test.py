@@ -37,9 +37,9 @@ class EntryPointTest(SandboxTest):
         return client
 
     def master(self) -> bytes:
-        """It is empty while no node is named."""
+        """The sentinel hangs up while no node is named."""
         named = self.client(26379)("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "local")
-        return b":".join(getattr(named, "items", ()))
+        return b":".join(named.items)
 
     def events(self) -> bytes:
         return bytes(self.client()("CONFIG", "GET", "notify-keyspace-events").items[1])

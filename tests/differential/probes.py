@@ -32,7 +32,8 @@ NUMERIC_FIELDS = """redis_version process_id tcp_port server_time_usec uptime_in
     uptime_in_days connected_clients maxclients used_memory used_memory_human used_memory_rss
     used_memory_rss_human used_memory_peak used_memory_peak_human used_memory_peak_perc
     total_connections_received total_commands_processed instantaneous_ops_per_sec
-    total_net_input_bytes total_net_output_bytes used_cpu_sys used_cpu_user""".split()
+    total_net_input_bytes total_net_output_bytes used_cpu_sys used_cpu_user expired_keys
+    keyspace_hits keyspace_misses""".split()
 
 DIGEST = hashlib.sha1(b"return 7").hexdigest()
 BROKEN_DIGEST = hashlib.sha1(b"return (").hexdigest()

@@ -30,6 +30,12 @@ def other_sentinels(link, name):
     return [int(one["port"]) for one in others]
 
 
+def require_replicas_of(port, replicas):
+    wanted = {"flags": "slave", "master-link-status": "ok", "master-port": str(port)}
+    require(replicas and all(wanted.items() <= fields(one).items() for one in replicas),
+            f"the master at {port} has the replicas {replicas}")
+
+
 def next_switch(link, name):
     """Returns the new port from the next message about this name."""
     while True:
@@ -71,7 +77,8 @@ def lettuce(dial, seeds, name):
     def look_up():
         link = introduce(in_resp3(dial(seeds[0])), "Lettuce")
         master, replicas = link.many([("SENTINEL", "MASTER", name), ("SENTINEL", "REPLICAS", name)])
-        require(master.mark == "%" and not replicas.items, f"{master} has {replicas}")
+        require(master.mark == "%", f"the master is {master}")
+        require_replicas_of(fields(plain(master))["port"], plain(replicas))
         return int(fields(plain(master))["port"])
 
     listener = in_resp3(dial(seeds[-1]))
@@ -85,7 +92,7 @@ def redisson(dial, seeds, name):
     """It needs two sentinels, and polls a random one of all that it has discovered."""
     seed = dial(seeds[0])
     require(seed.text("PING") == "PONG", "PING fails")
-    require(seed.text(f"SENTINEL SLAVES {name}") == [], "there are replicas")
+    require_replicas_of(master_port(seed, name), seed.text(f"SENTINEL SLAVES {name}"))
     links = [seed, *map(dial, other_sentinels(seed, name))]
     require(len(links) >= 2, "there is only one sentinel")
     while True:

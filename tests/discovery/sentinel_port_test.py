@@ -85,7 +85,8 @@ class SentinelPortTest(HomeCase):
             self.assertRaisesRegex(OSError, "^NOAUTH", sentinel.text, command)
         self.assertRaisesRegex(OSError, "^WRONGPASS", sentinel, "AUTH", "wrong")
         sentinel("AUTH", token)
-        address = eventually(lambda: sentinel.text("SENTINEL GET-MASTER-ADDR-BY-NAME us-east"))
+        eventually(lambda: sentinel.text("SENTINEL CKQUORUM us-east"))
+        address = sentinel.text("SENTINEL GET-MASTER-ADDR-BY-NAME us-east")
         self.assertEqual(address, ["localhost", "7555"])
         self.assertEqual(sentinel.text("PSUBSCRIBE *"), ["psubscribe", "*", 1])
 

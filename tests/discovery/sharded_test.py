@@ -4,6 +4,7 @@
 """
 
 import shlex
+import subprocess
 import unittest
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from tests.harness.resp import plain
 
 KEYS = [f"key:{number}" for number in range(200)]
 PROGRAM = shlex.quote(str(Path(__file__).resolve().with_name("cluster_redis_py.py")))
+LISTER = Path(__file__).resolve().with_name("lister_redis_py.py")
 MERGED, AT_HOME = 0, 2
 
 
@@ -73,6 +75,27 @@ class ShardedTest(HomeCase):
         nodes.remove(dead)
         for database in MERGED, AT_HOME:
             self.check_listings(nodes, database)
+
+        cluster = self.enterContext(subprocess.Popen(
+            ["/usr/bin/python3", "-B", LISTER, str(self.processes[nodes[0]].redis_port)],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1))
+
+        def lists_all():
+            print(file=cluster.stdin)
+            return sorted(cluster.stdout.readline().split()) == sorted(KEYS)
+
+        self.assertTrue(lists_all())
+        self.shell(f"meridian dev restart {dead}")
+        self.check_listings([*nodes, dead], MERGED)
+        eventually(lists_all)
+
+    def test_the_masters_counts_of_subscribers_add_up(self):
+        self.start_home([3])
+        nodes = self.nodes_in("us-east")
+        for node in nodes[0], nodes[0], nodes[1]:
+            self.client(node)("SUBSCRIBE", "news")
+        self.assertEqual([self.client(node).text("PUBSUB NUMSUB news")[1] for node in nodes],
+                         [2, 1, 0])
 
 
 if __name__ == "__main__":

@@ -59,9 +59,11 @@ class SentinelTest(HomeCase):
         eventually(lambda: all(node.startswith(regions) for node in self.work()))
 
     def master_of(self, sentinel):
+        """It raises an error while the sentinel would hang up for want of a master."""
+        sentinel("SENTINEL", "ckquorum", "mymaster")
         port = sentinel("SENTINEL", "get-master-addr-by-name", "mymaster")
         names = {b"%d" % one.redis_port: one.name for one in self.processes.values()}
-        return names[port.items[1]] if getattr(port, "items", None) else None
+        return names[port.items[1]]
 
     def test_libraries_leave_a_dead_node_and_a_drained_a_cut_off_and_a_dead_region(self):
         home = ("queues: {id: 2, replicas: {us-east: 3, eu-west: 1, ap-south: 1}, home: eu-west, "
@@ -79,6 +81,9 @@ class SentinelTest(HomeCase):
         self.jobs = 0
         self.libraries = {name: self.launch(name, sentinels) for name in LIBRARIES}
         self.assertEqual(self.work(), {"us-east-1"})
+        reader = subprocess.run(["node", FOLDER / "replica_ioredis.mjs", "7141"], timeout=90,
+                                check=True, capture_output=True, text=True)
+        self.assertIn(reader.stdout, ("us-east-2 1\n", "us-east-3 1\n"))
 
         self.shell("meridian dev kill us-east-1")
         self.await_clients_in("us-east")

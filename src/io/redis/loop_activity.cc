@@ -58,6 +58,8 @@ void LoopActivity::AddTo(meridian::redis::Traffic& traffic, Instant now) const {
   traffic.rejected_connections += rejected_connections.get();
   traffic.input_bytes += input_bytes.get();
   traffic.output_bytes += output_bytes.get();
+  traffic.lookups.hits += hits_.get();
+  traffic.lookups.misses += misses_.get();
 }
 
 meridian::redis::Traffic LoopActivity::TrafficAt(Instant now) const {

@@ -41,6 +41,10 @@ class alignas(64) LoopActivity final : public meridian::redis::Activity {
   Instant Time() const override;
   void Count(const meridian::redis::RedisCommand& command, meridian::redis::Ending ending,
              Duration took, Instant now) override;
+  void CountLookups(meridian::redis::Lookups lookups) override {
+    hits_.Add(lookups.hits);
+    misses_.Add(lookups.misses);
+  }
   meridian::redis::Traffic TrafficAt(Instant now) const override;
   meridian::redis::ProcessUse UseOfProcess() const override;
   void KeepKeyTotals(const std::string& space, meridian::redis::KeyTotals totals) override;
@@ -75,6 +79,8 @@ class alignas(64) LoopActivity final : public meridian::redis::Activity {
   NodeActivity& node_;
   const std::vector<meridian::redis::RedisCommand>& table_ = meridian::redis::AllCommands();
   std::vector<Counters> commands_ = std::vector<Counters>(table_.size());
+  LoopCounter hits_;
+  LoopCounter misses_;
   Second seconds_[2];  // These are the last even second and the last odd one that had calls.
   mutable std::mutex slow_mutex_;
   meridian::redis::SlowLog slow_log_;

@@ -47,10 +47,19 @@ void AddSteering(RedisShared& shared, Surroundings& around) {
     return desk.view.Get();
   };
   around.refer = [&desk](const meridian::redis::SentinelView& view, const std::string& name,
-                         const meridian::redis::SentinelNode& master, const Client& client) {
+                         const meridian::redis::SentinelNode& node, const Client& client,
+                         meridian::redis::SentinelRole role) {
     if (!view.masters.contains(name)) desk.NoteName(name);
-    return desk.WithReferrals([&](auto& referrals) {
-      return referrals.Refer(Now().monotonic, view, master, HostOf(client));
+    desk.WithReferrals(
+        [&](auto& referrals) { referrals.Refer(Now().monotonic, node, HostOf(client), role); });
+  };
+  around.is_turned_away = [&desk](const meridian::redis::SentinelView& view, const Client& client) {
+    return desk.WithReferrals(
+        [&](auto& referrals) { return referrals.TurnsAway(view, HostOf(client)); });
+  };
+  around.may_want_replica = [&desk](const Client& client) {
+    return desk.is_used && desk.WithReferrals([&](auto& referrals) {
+      return referrals.ExplainsAsReplica(Now().monotonic, HostOf(client), client.since);
     });
   };
   DrainGate* const gate = shared.options.gate;
@@ -173,8 +182,12 @@ RedisServer::RedisServer(asio::io_context& context, RedisOptions options, ServeE
 
 RedisServer::~RedisServer() = default;
 
-void RedisServer::UseEvictedKeys(const std::function<std::uint64_t()>& count) {
-  for (const auto& loop : server_.loops()) loop->around.evicted_keys = count;
+void RedisServer::UseEndedKeys(const std::function<meridian::redis::EndedKeys()>& count) {
+  for (const auto& loop : server_.loops()) loop->around.ended_keys = count;
+}
+
+void RedisServer::UseShards(const std::function<std::shared_ptr<const api::ClusterMap>()>& map) {
+  for (const auto& loop : server_.loops()) loop->around.shards = map;
 }
 
 void RedisServer::UseLoading(const std::function<std::string()>& why) {

@@ -33,7 +33,8 @@ class RedisServer {
   void UseCluster(const std::function<bool()>& is_cluster);
   // `why` is empty unless the region is loading.
   void UseLoading(const std::function<std::string()>& why);
-  void UseEvictedKeys(const std::function<std::uint64_t()>& count);
+  void UseEndedKeys(const std::function<meridian::redis::EndedKeys()>& count);
+  void UseShards(const std::function<std::shared_ptr<const api::ClusterMap>()>& map);
   // `advice` says how to get a database with a home.
   void UseHomeAdvice(const std::function<std::string()>& advice);
   // Drops every connection; what the machine answers later goes nowhere.

@@ -6,6 +6,7 @@
 #include "redis/client_list.h"
 #include "redis/command_description.h"
 #include "redis/command_table.h"
+#include "redis/commands/sentinel_commands.h"
 #include "redis/server_facts.h"
 #include "redis/subscriptions.h"
 #include "redis/text.h"
@@ -113,7 +114,7 @@ void Hello(Call& call) {
     }
     resp = *wanted == 3 ? Resp::k3 : Resp::k2;
   }
-  if (!FollowHello(call)) return;
+  if (HangUpIfOfNoUse(call) || !FollowHello(call)) return;
   if (call.around->check && !call.client->grant) {
     return call.reply.Error(
         "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "

@@ -1,7 +1,7 @@
 // SENTINEL and ROLE: how clients that were set up for Redis Sentinel find a node.
 //
-// Every node is a sentinel and a master, and none is a replica. Any master name is taken, and
-// chooses the node. Only the sentinel port answers SENTINEL.
+// Every node is a sentinel and a master. Any master name is taken, and chooses the node. The others
+// of its region are listed as its replicas. Only the sentinel port answers SENTINEL.
 
 #include "redis/commands/sentinel_commands.h"
 
@@ -50,27 +50,56 @@ std::vector<std::string> MasterNames(const SentinelView& view) {
   return names;
 }
 
+bool IsTurnedAway(const Call& call, const SentinelView& view) {
+  return call.around->is_turned_away && call.around->is_turned_away(view, *call.client);
+}
+
+const SentinelNode* MasterFor(const Call& call, const SentinelView& view, const std::string& name) {
+  return IsTurnedAway(call, view) ? nullptr : view.MasterNamed(name);
+}
+
 const SentinelNode* ReferTo(const Call& call, const SentinelView& view, const std::string& name) {
-  const SentinelNode* const master = view.MasterNamed(name);
-  if (master == nullptr || !call.around->refer) return master;
-  return call.around->refer(view, name, *master, *call.client) ? master : nullptr;
+  const SentinelNode* const master = MasterFor(call, view, name);
+  if (master != nullptr && call.around->refer)
+    call.around->refer(view, name, *master, *call.client, SentinelRole::kMaster);
+  return master;
+}
+
+// Redis answers null only for an unknown name, so some libraries take that as final.
+void HangUp(Call& call) {
+  call.client->has_killed_itself = true;
+}
+
+// A node serves if it is the master of its own name. One that is alone stands for its replicas too.
+std::vector<SentinelNode> ReplicasOf(const SentinelView& view, const SentinelNode& master) {
+  std::vector<SentinelNode> replicas;
+  for (const SentinelNode& node : view.nodes) {
+    const auto own = view.masters.find(node.name);
+    const bool serves = own != view.masters.end() && own->second && own->second->name == node.name;
+    if (serves && node.region == master.region && node.name != master.name)
+      replicas.push_back(node);
+  }
+  if (replicas.empty()) replicas.push_back(master);
+  return replicas;
 }
 
 // Without a master the node shows itself as one that is down, and clients ask the next sentinel.
 void TellMasterNamed(Call& call, const SentinelView& view, const std::string& name) {
   const SentinelNode* const master = ReferTo(call, view, name);
+  const std::size_t replicas = master == nullptr ? 0 : ReplicasOf(view, *master).size();
   const SentinelNode down{call.around->node, "", "?", call.around->port};
   InfoLines fields = master != nullptr ? FieldsOfInstance(name, *master, "master")
                                        : FieldsOfInstance(name, down, "s_down,o_down,master");
   fields.insert(fields.end(), {{"role-reported", "master"},
                                {"config-epoch", "0"},
-                               {"num-slaves", "0"},
+                               {"num-slaves", std::to_string(replicas)},
                                {"num-other-sentinels", std::to_string(OtherSentinels(view).size())},
                                {"quorum", "1"}});
   TellFields(call.reply, fields);
 }
 
 void TellMaster(Call& call, const SentinelView& view) {
+  if (MasterFor(call, view, call.words[2]) == nullptr) return HangUp(call);
   TellMasterNamed(call, view, call.words[2]);
 }
 
@@ -82,7 +111,7 @@ void TellMasters(Call& call, const SentinelView& view) {
 
 void TellMasterAddress(Call& call, const SentinelView& view) {
   const SentinelNode* const master = ReferTo(call, view, call.words[2]);
-  if (master == nullptr) return call.reply.NullArray();
+  if (master == nullptr) return HangUp(call);
   call.reply.Array(2);
   call.reply.Text(master->host);
   call.reply.Text(std::to_string(master->port));
@@ -96,8 +125,21 @@ void TellSentinels(Call& call, const SentinelView& view) {
   }
 }
 
-void TellNoReplicas(Call& call, const SentinelView&) {
-  call.reply.Array(0);
+void TellReplicas(Call& call, const SentinelView& view) {
+  const SentinelNode* const master = MasterFor(call, view, call.words[2]);
+  if (master == nullptr) return HangUp(call);
+  const std::vector<SentinelNode> replicas = ReplicasOf(view, *master);
+  call.reply.Array(replicas.size());
+  for (const SentinelNode& node : replicas) {
+    if (call.around->refer)
+      call.around->refer(view, call.words[2], node, *call.client, SentinelRole::kReplica);
+    InfoLines fields = FieldsOfInstance(node.host + ':' + std::to_string(node.port), node, "slave");
+    fields.insert(fields.end(), {{"role-reported", "slave"},
+                                 {"master-link-status", "ok"},
+                                 {"master-host", master->host},
+                                 {"master-port", std::to_string(master->port)}});
+    TellFields(call.reply, fields);
+  }
 }
 
 void TellSentinelId(Call& call, const SentinelView&) {
@@ -126,9 +168,9 @@ constexpr SentinelSubcommand kOfSentinel[] = {
     {"master", true, TellMaster, "Show the node to use."},
     {"masters", false, TellMasters, "Show the node to use, under each configured name."},
     {"myid", false, TellSentinelId, "Return the ID of this node."},
-    {"replicas", true, TellNoReplicas, "Return an empty list, for every node is a master."},
+    {"replicas", true, TellReplicas, "Show the other nodes of the master's region."},
     {"sentinels", true, TellSentinels, "Show the other nodes of all regions."},
-    {"slaves", true, TellNoReplicas, "The same as REPLICAS."},
+    {"slaves", true, TellReplicas, "The same as REPLICAS."},
     {"help", false, TellSentinelHelp, "Print this help."},
 };
 
@@ -199,12 +241,23 @@ InfoLines SentinelSection(const Call& call) {
     const std::string state =
         master == nullptr ? "odown,address=?:0"
                           : "ok,address=" + master->host + ':' + std::to_string(master->port);
-    return "name=" + name + ",status=" + state + ",slaves=0,sentinels=" + sentinels;
+    const std::size_t replicas = master == nullptr ? 0 : ReplicasOf(*view, *master).size();
+    return "name=" + name + ",status=" + state + ",slaves=" + std::to_string(replicas) +
+           ",sentinels=" + sentinels;
   };
   InfoLines lines = {{"sentinel_masters", std::to_string(names.size())}, {"sentinel_tilt", "0"}};
   for (std::size_t i = 0; i < names.size(); ++i)
     lines.emplace_back("master" + std::to_string(i), describe(names[i]));
   return lines;
+}
+
+bool HangUpIfOfNoUse(Call& call) {
+  if (!call.around->is_sentinel) return false;
+  const std::shared_ptr<const SentinelView> view = call.around->sentinel();
+  const auto is_named = [](const auto& one) { return one.second.has_value(); };
+  if (std::ranges::any_of(view->masters, is_named) && !IsTurnedAway(call, *view)) return false;
+  HangUp(call);
+  return true;
 }
 
 std::span<const RedisCommand> SentinelCommands() {

@@ -1,7 +1,7 @@
 // CLUSTER and its kin: who holds what, so that clients go straight to a copy of a key.
 //
-// Nobody is ever answered MOVED: each node answers for each key, and a client that goes by an old
-// map only makes one step more. On by `redis_cluster` in the topology file.
+// Each node answers for each key, so a client that goes by an old map only makes one step more. See
+// redis/redirections.h for the one case of MOVED. On by `redis_cluster` in the topology file.
 
 #include "redis/jobs/cluster_commands.h"
 
@@ -20,6 +20,11 @@ namespace {
 constexpr ByteView kNoCluster = "ERR This instance has cluster support disabled";
 constexpr std::uint16_t kBusOffset = 10'000;  // where a Redis would have its bus; nobody asks there
 
+void NoteTold(const Call& call, const api::ClusterMap& map) {
+  if (call.database.is_sharded && call.client->database == 0)
+    call.client->told_map = std::make_shared<const api::ClusterMap>(map);
+}
+
 void TellNode(Reply& reply, const api::ClusterNode& node) {
   reply.Array(4);
   reply.Text(node.host);
@@ -30,6 +35,7 @@ void TellNode(Reply& reply, const api::ClusterNode& node) {
 
 // Clients give each node one role, so a master is not listed as a replica of other slots.
 void TellSlots(Call& call, const api::ClusterMap& map) {
+  NoteTold(call, map);
   call.reply.Array(map.ranges.size());
   for (const api::SlotRange& range : map.ranges) {
     call.reply.Array(3);
@@ -82,6 +88,7 @@ void TellShard(Reply& reply, const api::ClusterMap& map, std::size_t at) {
 }
 
 void TellShards(Call& call, const api::ClusterMap& map) {
+  NoteTold(call, map);
   call.reply.Array(map.nodes.size());
   for (std::size_t at = 0; at < map.nodes.size(); ++at) TellShard(call.reply, map, at);
 }
@@ -101,6 +108,7 @@ std::string MapLineOf(const Call& call, const api::ClusterMap& map, std::size_t 
 }
 
 void TellNodes(Call& call, const api::ClusterMap& map) {
+  NoteTold(call, map);
   std::string lines;
   for (std::size_t at = 0; at < map.nodes.size(); ++at) lines += MapLineOf(call, map, at);
   call.reply.Page(lines);
@@ -155,8 +163,8 @@ void SwitchReading(Call& call) {
 constexpr RedisCommand kClusterCommands[] = {
     {"cluster", -2, Use::kNoKeys, 0, 0, 0, AboutCluster, "cluster",
      "A container for Redis Cluster commands.",
-     "INFO, KEYSLOT, MYID, NODES, SHARDS and SLOTS, where the topology has redis_cluster; MOVED is "
-     "never returned"},
+     "INFO, KEYSLOT, MYID, NODES, SHARDS and SLOTS, where the topology has redis_cluster; see "
+     "Cluster clients"},
     {"readonly", 1, Use::kConnection, 0, 0, 0, SwitchReading, "cluster",
      "Enables read-only queries for a connection to a Redis Cluster replica node.",
      "every replica serves reads and writes"},

@@ -162,10 +162,12 @@ void ListTopics(Call& call, Topic topic, bool counts_only) {
             });
 }
 
+// A cluster client adds up the counts of all masters, so a sharded node gives only its own.
 void CountListeners(Call& call, Topic topic) {
   const std::vector<Bytes> names(call.words.begin() + 2, call.words.end());
   AskRegion(call, {Question::Kind::kCount, topic, names},
-            [names](Call& told, const std::vector<Finding>& findings) {
+            [names](Call& told, std::vector<Finding> findings) {
+              if (told.database.is_sharded && !findings.empty()) findings.resize(1);
               told.reply.Array(2 * names.size());
               for (std::size_t i = 0; i < names.size(); ++i) {
                 told.reply.Text(names[i]);
@@ -198,7 +200,8 @@ constexpr RedisCommand kPubSubCommands[] = {
     {"publish", 3, Use::kNoKeys, 0, 0, 0, +[](Call& call) { PublishTo(call, Topic::kChannel); },
      "pubsub", "Posts a message to a channel.", kInRegion, kPublishes},
     {"pubsub", -2, Use::kNoKeys, 0, 0, 0, AboutPubSub, "pubsub",
-     "A container for Pub/Sub commands.", "counts the clients of all nodes of the region"},
+     "A container for Pub/Sub commands.",
+     "counts the clients of all nodes of the region; see also Cluster clients"},
     {"punsubscribe", -1, Use::kConnection, 0, 0, 0,
      +[](Call& call) { UnsubscribeFrom(call, Topic::kPattern); }, "pubsub",
      "Stops listening to messages published to channels that match one or more patterns.", "",

@@ -1,16 +1,23 @@
 #include "redis/sentinel/sentinel_referrals.h"
 
 namespace meridian::redis {
+namespace {
 
-bool SentinelReferrals::Refer(Instant now, const SentinelView& view, const SentinelNode& master,
-                              const std::string& host) {
-  if (view.is_stranded && home_clients_.contains(host)) return false;
-  if (master.vicinity == Vicinity::kSelf) {
-    OnReferred(now, host);
-  } else if (auto& hosts = to_pass_on_[master.name]; hosts.size() < kHostsMax) {
-    hosts[host] = now;
-  }
-  return true;
+// A host that was told of a replica is noted once more, under this name.
+std::string AsReplicaReader(const std::string& host) {
+  return "replica-" + host;
+}
+
+}  // namespace
+
+void SentinelReferrals::Refer(Instant now, const SentinelNode& node, const std::string& host,
+                              SentinelRole role) {
+  const auto note = [&](const std::string& name) {
+    if (node.vicinity == Vicinity::kSelf) return OnReferred(now, name);
+    if (auto& hosts = to_pass_on_[node.name]; hosts.size() < kHostsMax) hosts[name] = now;
+  };
+  note(host);
+  if (role == SentinelRole::kReplica) note(AsReplicaReader(host));
 }
 
 void SentinelReferrals::OnReferred(Instant now, const std::string& host) {
@@ -20,6 +27,11 @@ void SentinelReferrals::OnReferred(Instant now, const std::string& host) {
 bool SentinelReferrals::Explains(Instant now, const std::string& host, Instant opened) const {
   const auto at = referred_at_.find(host);
   return now <= opened + kWindow && at != referred_at_.end() && at->second + kWindow >= opened;
+}
+
+bool SentinelReferrals::ExplainsAsReplica(Instant now, const std::string& host,
+                                          Instant opened) const {
+  return Explains(now, AsReplicaReader(host), opened);
 }
 
 void SentinelReferrals::NoteHomeClient(const std::string& host) {

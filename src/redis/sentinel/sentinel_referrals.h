@@ -21,13 +21,17 @@ class SentinelReferrals {
   static constexpr Duration kWindow = std::chrono::seconds(4);
   static constexpr std::size_t kHostsMax = 16'384;
 
-  // Returns whether a client on that host is told of that master.
-  bool Refer(Instant now, const SentinelView& view, const SentinelNode& master,
-             const std::string& host);
+  // Whether the clients on that host have to ask another sentinel.
+  bool TurnsAway(const SentinelView& view, const std::string& host) const {
+    return view.is_stranded && home_clients_.contains(host);
+  }
+  // A client on that host is told of that node.
+  void Refer(Instant now, const SentinelNode& node, const std::string& host, SentinelRole role);
   // Another node has named this one to that host.
   void OnReferred(Instant now, const std::string& host);
   // Ask this while the connection is young, for referrals of other nodes arrive late.
   bool Explains(Instant now, const std::string& host, Instant opened) const;
+  bool ExplainsAsReplica(Instant now, const std::string& host, Instant opened) const;
   // A client on that host was sent away because it needs a home.
   void NoteHomeClient(const std::string& host);
 

@@ -15,6 +15,8 @@ namespace meridian::redis {
 
 inline constexpr std::string_view kSwitchMasterChannel = "+switch-master";
 
+enum class SentinelRole : std::uint8_t { kMaster, kReplica };
+
 // This is a node with a Redis port, under the address that clients use.
 struct SentinelNode {
   std::string name;

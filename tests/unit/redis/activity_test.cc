@@ -24,6 +24,9 @@ struct PlainActivity final : Activity {
     counts.failed += ending == Ending::kFailed ? 1 : 0;
     counts.micros += static_cast<std::uint64_t>(took.count());
   }
+  void CountLookups(Lookups more) override {
+    traffic.lookups = {traffic.lookups.hits + more.hits, traffic.lookups.misses + more.misses};
+  }
   Traffic TrafficAt(Instant) const override { return traffic; }
   ProcessUse UseOfProcess() const override { return use; }
   void KeepKeyTotals(const std::string& space, KeyTotals totals) override { keys[space] = totals; }
@@ -114,6 +117,20 @@ class ActivityTest : public RedisFixture {
   PlainActivity activity_;
   std::vector<Client> others_;
 };
+
+TEST_F(ActivityTest, ReadsOfValuesCountAsHitsOrMisses) {
+  Say("SET {t}a \"\"\r\nSET {t}b $-1\r\nHSET h f v\r\nZADD z 0 m");
+  for (const char* const hello : {"HELLO 2", "HELLO 3"}) {
+    Say(hello);
+    activity_.traffic.lookups = {};
+    Say("GET {t}a\r\nHGETALL h\r\nZSCORE z m\r\nZRANK z m\r\nTYPE h\r\nGET h");
+    EXPECT_THAT(Say("INFO stats"), HasSubstr("keyspace_hits:3\r\nkeyspace_misses:0\r\n"));
+    Say("GET none\r\nHGETALL none\r\nSMEMBERS none");
+    EXPECT_THAT(Say("INFO stats"), HasSubstr("keyspace_hits:3\r\nkeyspace_misses:3\r\n"));
+    Say("MGET {t}b {t}none {t}a\r\nMGET none {t}b other\r\nEXISTS h none z");
+    EXPECT_THAT(Say("INFO stats"), HasSubstr("keyspace_hits:8\r\nkeyspace_misses:7\r\n"));
+  }
+}
 
 TEST_F(ActivityTest, InfoCountsCallsFailuresAndRejectionsOfEachCommand) {
   SaySlowly("SET a 1\r\nGET a\r\nHGET a f", Duration(300));

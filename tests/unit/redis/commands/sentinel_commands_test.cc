@@ -16,6 +16,12 @@ class SentinelCommandsTest : public RedisFixture {
     return testing::HasSubstr(Text(name) + Text(value));
   }
 
+  bool HangsUpAt(const Bytes& line) {
+    const bool has_hung_up = Say(line).empty() && conversation->IsOver();
+    Connect();
+    return has_hung_up;
+  }
+
   const SentinelNode other_{"eu-west-1",       "eu-west",    "eu.example", 7231,
                             Vicinity::kAbroad, "eu.example", 7241};
   SentinelView view_{.master_names = {"mymaster"},
@@ -38,17 +44,45 @@ TEST_F(SentinelCommandsTest, AnyNameHasTheMaster) {
 
 TEST_F(SentinelCommandsTest, WithoutAMasterClientsAreToldToAskElsewhere) {
   view_.masters["eu-west"].reset();
-  EXPECT_EQ(Say("SENTINEL GET-MASTER-ADDR-BY-NAME any"), "*-1\r\n");
+  for (const char* const line : {"SENTINEL GET-MASTER-ADDR-BY-NAME any", "SENTINEL MASTER any",
+                                 "SENTINEL REPLICAS any", "HELLO 3"})
+    EXPECT_TRUE(HangsUpAt(line)) << line;
   EXPECT_THAT(Say("SENTINEL MASTERS"), HasField("flags", "s_down,o_down,master"));
   EXPECT_THAT(Say("SENTINEL CKQUORUM any"), testing::StartsWith("-NOQUORUM"));
 }
 
-TEST_F(SentinelCommandsTest, TheOtherNodesAreSentinelsAndNoneIsAReplica) {
+TEST_F(SentinelCommandsTest, AClientThatIsTurnedAwayFailsInItsHandshake) {
+  around.is_turned_away = [](const SentinelView&, const Client&) { return true; };
+  EXPECT_TRUE(HangsUpAt("HELLO 3"));
+  EXPECT_TRUE(HangsUpAt("SENTINEL GET-MASTER-ADDR-BY-NAME any"));
+}
+
+TEST_F(SentinelCommandsTest, TheReplicasAreTheServingNodesOfTheMastersRegion) {
+  const auto one_replica_at = [](const Bytes& port) {
+    return testing::AllOf(testing::StartsWith("*1\r\n"), HasField("port", port),
+                          HasField("flags", "slave"), HasField("master-port", "7231"));
+  };
+  EXPECT_THAT(Say("SENTINEL REPLICAS any"), one_replica_at("7231"));
+  const SentinelNode second{"eu-west-2", "eu-west", "eu.example", 7232, Vicinity::kAbroad};
+  const SentinelNode dead{"eu-west-3", "eu-west", "eu.example", 7233, Vicinity::kAbroad};
+  view_.nodes.insert(view_.nodes.end(), {second, dead});
+  view_.masters.insert(
+      {{"us-east-1", view_.nodes[0]}, {"eu-west-2", second}, {"eu-west-3", other_}});
+  EXPECT_THAT(Say("SENTINEL SLAVES any"), one_replica_at("7232"));
+}
+
+TEST_F(SentinelCommandsTest, AClientThatMayWantAReplicaIsToldNoRole) {
+  around.is_sentinel = false;
+  EXPECT_THAT(Say("INFO replication"), testing::HasSubstr("role:master"));
+  around.may_want_replica = [](const Client&) { return true; };
+  EXPECT_THAT(Say("INFO replication"), testing::Not(testing::HasSubstr("role:")));
+}
+
+TEST_F(SentinelCommandsTest, TheOtherNodesAreSentinels) {
   EXPECT_THAT(Say("SENTINEL SENTINELS any"),
               testing::AllOf(testing::StartsWith("*1\r\n*10\r\n"), HasField("ip", "eu.example"),
                              HasField("runid", NodeIdOf("eu-west-1"))));
   EXPECT_EQ(Say("SENTINEL MYID"), Text(NodeIdOf("us-east-1")));
-  EXPECT_EQ(Say("SENTINEL REPLICAS any\r\nSENTINEL SLAVES any"), "*0\r\n*0\r\n");
 }
 
 TEST_F(SentinelCommandsTest, TheRedisPortIsAMasterAndSendsSentinelClientsToTheOtherPort) {
@@ -63,7 +97,7 @@ TEST_F(SentinelCommandsTest, TheNameChoosesTheMaster) {
   view_.first_region = "us-east";
   EXPECT_THAT(Say("SENTINEL MASTER eu-west"), HasField("port", "7231"));
   EXPECT_THAT(Say("SENTINEL MASTER any"), HasField("port", "7131"));
-  EXPECT_EQ(Say("SENTINEL GET-MASTER-ADDR-BY-NAME ap-south"), "*-1\r\n");
+  EXPECT_TRUE(HangsUpAt("SENTINEL GET-MASTER-ADDR-BY-NAME ap-south"));
   EXPECT_THAT(Say("SENTINEL MASTERS"),
               testing::AllOf(HasField("name", "mymaster"), HasField("name", "eu-west")));
   EXPECT_THAT(Say("INFO sentinel"),

@@ -15,7 +15,9 @@ SentinelView ViewThatNames(Vicinity vicinity) {
 
 bool ReferToChoice(SentinelReferrals& referrals, Instant now, const SentinelView& view,
                    const char* host) {
-  return referrals.Refer(now, view, view.nodes.front(), host);
+  if (referrals.TurnsAway(view, host)) return false;
+  referrals.Refer(now, view.nodes.front(), host, SentinelRole::kMaster);
+  return true;
 }
 
 TEST(SentinelReferralsTest, ExplainOnlyConnectionsOfTheSameHostAndTime) {
@@ -39,6 +41,18 @@ TEST(SentinelReferralsTest, AHostThatIsSentElsewhereIsPassedOnOnce) {
   EXPECT_FALSE(referrals.Explains({}, "app", {}));
   EXPECT_EQ(referrals.TakeHostsFor("node", 5), std::vector<std::string>{"app"});
   EXPECT_FALSE(referrals.HasHostsFor("node"));
+}
+
+TEST(SentinelReferralsTest, AReplicaLearnsThatItWasListedAsOne) {
+  SentinelReferrals sentinel;
+  const SentinelNode node = ViewThatNames(Vicinity::kRegion).nodes.front();
+  sentinel.Refer({}, node, "reader", SentinelRole::kReplica);
+  sentinel.Refer({}, node, "writer", SentinelRole::kMaster);
+  SentinelReferrals replica;
+  for (const std::string& host : sentinel.TakeHostsFor("node", 5)) replica.OnReferred({}, host);
+  EXPECT_TRUE(replica.Explains({}, "reader", {}));
+  EXPECT_TRUE(replica.ExplainsAsReplica({}, "reader", {}));
+  EXPECT_FALSE(replica.ExplainsAsReplica({}, "writer", {}));
 }
 
 TEST(SentinelReferralsTest, AStrandedNodeRefusesOnlyTheClientsOfHomesAndOnlyWhileItIs) {
