@@ -30,6 +30,7 @@ struct Arguments {
   bool crowds = false;
   bool nearest = false;
   bool outages = false;
+  bool links = false;
   bool log_alone = false;
   bool wide = false;
   bool rebuilds = false;
@@ -113,6 +114,8 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-problems", sim::Plant::kHideProblems},
     {"unfit-standbys", sim::Plant::kUnfitStandbys},
     {"trust-hearing", sim::Plant::kTrustHearing},
+    {"trust-links", sim::Plant::kTrustLinks},
+    {"keep-future", sim::Plant::kKeepFuture},
     {"need-no-dots", sim::Plant::kNeedNoDots},
     {"need-no-entries", sim::Plant::kNeedNoEntries},
     {"fresh-standbys", sim::Plant::kFreshStandbys},
@@ -150,6 +153,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.crowds = arguments.crowds;
   options.nearest = arguments.nearest;
   options.outages = arguments.outages;
+  options.links = arguments.links;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -174,6 +178,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.crowds) command += " --crowds";
   if (arguments.nearest) command += " --nearest";
   if (arguments.outages) command += " --outages";
+  if (arguments.links) command += " --links";
   if (arguments.log_alone) command += " --home-log";
   return command + " --trace";
 }
@@ -345,6 +350,11 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
                "whole regions stop, and return on their disks, on snapshots or on empty disks")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log", "--outages", "--nearest");
+  app.add_flag(
+         "--links", arguments.links,
+         "links work one way or lose messages, or a clock is wrong, and clients use every level")
+      ->excludes(homes, rebuilds, failovers)
+      ->excludes("--home-log", "--outages", "--nearest", "--returns");
 }
 
 }  // namespace

@@ -12,7 +12,6 @@ namespace {
 constexpr Duration kAsksOutsideAfter = std::chrono::seconds(3);
 // This outlasts the turn to another node, and its handshakes from another continent.
 constexpr Duration kTestimonyLastsFor = std::chrono::seconds(5);
-constexpr std::size_t kWitnessesNeeded = 2;
 
 }  // namespace
 
@@ -38,7 +37,8 @@ std::vector<Witness> WitnessesFor(const topology::Topology& topology, RegionId r
 }
 
 std::vector<CutOffWatch::Question> CutOffWatch::Beat(Instant now, RegionStanding own,
-                                                     std::vector<Witness> witnesses) {
+                                                     std::vector<Witness> witnesses,
+                                                     const std::vector<std::string>& unheard_by) {
   if (own != RegionStanding::kIsolated) {
     *this = {};
     return {};
@@ -49,6 +49,10 @@ std::vector<CutOffWatch::Question> CutOffWatch::Beat(Instant now, RegionStanding
   std::vector<Question> questions;
   for (const Witness& witness : witnesses_) {
     Testimony& testimony = testimonies_[witness.region];
+    if (std::ranges::count(unheard_by, witness.region) != 0) {
+      testimony = {testimony.turn, now, true};
+      continue;
+    }
     if (asked_at_ && (!testimony.serves || testimony.asked_at != asked_at_)) ++testimony.turn;
     const std::string& node = witness.nodes[testimony.turn % witness.nodes.size()];
     questions.push_back({witness.region, node, now});

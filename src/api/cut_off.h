@@ -6,6 +6,9 @@
 //     two other regions are ready, and hear others     cut off
 //     they are silent, not ready, or isolated too      not known to be; it may be the survivor
 //
+// A region that is cut off only outwards can ask nobody. But it hears the others' reports, and its
+// own answer names those that serve without hearing it.
+//
 // Only answers count that were asked for while this node was isolated, and a witness is one that is
 // not. So the node that was isolated last finds no witness, and regions never all fail at once.
 //
@@ -35,6 +38,8 @@ enum class RegionStanding : std::uint8_t {
 // `body` is that of a 200 answer, of this release or the previous one.
 RegionStanding StandingIn(std::string_view body);
 
+inline constexpr std::size_t kWitnessesNeeded = 2;
+
 struct Witness {
   std::string region;
   std::vector<std::string> nodes;
@@ -54,8 +59,10 @@ class CutOffWatch {
     Instant asked_at;
   };
 
-  // Call this at each beat, with this node's own answer. Returns whom to ask now.
-  std::vector<Question> Beat(Instant now, RegionStanding own, std::vector<Witness> witnesses);
+  // Call this at each beat, with this node's own answer and its `unheard_by`. Returns whom to ask
+  // now.
+  std::vector<Question> Beat(Instant now, RegionStanding own, std::vector<Witness> witnesses,
+                             const std::vector<std::string>& unheard_by = {});
   // A question that gets no answer needs no call.
   void OnAnswer(const Question& question, RegionStanding standing);
 

@@ -580,7 +580,8 @@ RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
   if (options.failovers || options.plant == Plant::kTearEntries || ReadsNearest(options) ||
       HasCrowds(options))
     return RunFailovers(seed, options);
-  if (options.outages || IsOfOutages(options.plant)) return RunOutages(seed, options);
+  if (options.outages || options.links || IsOfOutages(options.plant))
+    return RunOutages(seed, options);
   if (options.returns || IsOfReturns(options.plant)) return RunReturns(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }

@@ -49,6 +49,8 @@ struct RunOptions {
   // Disks fill or hang for long, and status is judged, in a run of its own kind
   // (outages/outage_run.h).
   bool outages = false;
+  // In such a run, links work one way or badly, or a clock is wrong, and clients use every level.
+  bool links = false;
   // Another number keeps the seed's topology and faults, and draws other delays and losses.
   std::uint64_t variation = 0;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work

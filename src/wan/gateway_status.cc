@@ -65,13 +65,16 @@ void GatewayNode::TellStanding(Moment now) {
   const std::optional<std::uint64_t> lag_ms = LagBehindPeers(now, ring_, remotes_, relay_);
   local::RegionStanding standing{life_.returned(), lag_ms.has_value(), lag_ms.value_or(0)};
   reports_.AddTo(now, standing);
+  const bool is_unheard = ring_.Supports(Capability::kOneWayCuts) && relay_.IsUnheard(now);
+  if (is_unheard) standing.serving_without_it = reports_.ServingWithOthers(now);
   const Bytes body = local::Pack(standing);
   for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), body);
   if (ring_.removed() != Epoch{}) return;
   RegionReport report = PlacementsReport(ring_);
   report.invites_clients = InvitesClients(now);
   report.misses_a_node = view_.MissesANode() && PartitionsWithoutQuorum(now) == 0;
-  report.lag_ms = lag_ms.value_or(UINT64_MAX);  // An isolated region is never the better one.
+  // An isolated region is never the better one.
+  report.lag_ms = is_unheard ? UINT64_MAX : lag_ms.value_or(UINT64_MAX);
   for (auto& [id, remote] : remotes_) remote.AskAll(report);
 }
 

@@ -78,6 +78,11 @@ class VerdictsTest : public testing::Test {
     return answer.status == Status::kOk ? api::StandingIn(answer.values.at(0))
                                         : api::RegionStanding::kNotReady;
   }
+  std::vector<std::string> UnheardBy(std::uint16_t region) {
+    if (StandingOf(region) != api::RegionStanding::kIsolated) return {};
+    return nlohmann::json::parse(Ready(region).values.at(0))
+        .value("unheard_by", std::vector<std::string>());
+  }
   // Drives the watch of each region, and returns those that call themselves cut off in the end.
   std::vector<int> CutOffAfter(int beats) {
     std::vector<int> cut_off;
@@ -87,10 +92,10 @@ class VerdictsTest : public testing::Test {
       for (std::uint16_t region = 1; region <= 3; ++region) {
         api::CutOffWatch& watch = watches_[region];
         const api::RegionStanding own = StandingOf(region);
-        for (const auto& question :
-             watch.Beat(s_.now(), own, api::WitnessesFor(s_.topology(), {region}))) {
+        for (const auto& question : watch.Beat(
+                 s_.now(), own, api::WitnessesFor(s_.topology(), {region}), UnheardBy(region))) {
           const RegionId asked = s_.topology().FindRegion(question.region)->id;
-          if (s_.cluster().IsUp(Scenario::Node(asked.value, 1)))
+          if (s_.cluster().IsUp(Scenario::Node(asked.value, 1)) && region != mute_region_)
             watch.OnAnswer(question, StandingOf(asked.value));
         }
         if (!watch.WhyCutOff(s_.now()).empty()) cut_off.push_back(region);
@@ -126,6 +131,7 @@ class VerdictsTest : public testing::Test {
 
   Scenario s_;
   int writes_ = 0;
+  std::uint16_t mute_region_ = 0;  // Its nodes can ask no other region.
   std::map<std::uint16_t, api::CutOffWatch> watches_;
 };
 
@@ -204,6 +210,21 @@ TEST_F(VerdictsTest, ACutOffRegionLearnsSoUntilItIsTheSurvivor) {
   Switch(2, false);
   EXPECT_THAT(CutOffAfter(6), testing::IsEmpty());
   EXPECT_EQ(Ready(3).status, Status::kOk);
+}
+
+TEST_F(VerdictsTest, ARegionThatIsCutOffOneWayLearnsSo) {
+  for (const bool is_mute : {true, false}) {
+    mute_region_ = is_mute ? 3 : 0;
+    for (const ProcessId own : s_.cluster().gateways()) {
+      for (const ProcessId other : s_.cluster().gateways()) {
+        if (own.region == RegionId{3} && other.region != own.region)
+          s_.Cut(is_mute ? own : other, is_mute ? other : own);
+      }
+    }
+    EXPECT_THAT(CutOffAfter(10), testing::ElementsAre(3)) << is_mute;
+    s_.Heal();
+    EXPECT_THAT(CutOffAfter(4), testing::IsEmpty()) << is_mute;
+  }
 }
 
 TEST_F(VerdictsTest, NoRegionIsCutOffOnceAllAreApart) {

@@ -13,6 +13,14 @@ TEST(OutageSwarmTest, SeedsKeepThePromises) {
   }
 }
 
+TEST(OutageSwarmTest, SeedsOfLinksKeepThePromises) {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    const RunReport report = RunSeed(seed, {.links = true});
+    EXPECT_THAT(report.violations, testing::IsEmpty()) << "--links --seed " << seed;
+    EXPECT_GT(report.figures.acknowledged, 100U) << seed;
+  }
+}
+
 TEST(OutageSwarmTest, AReadThatIsUnderWayWhenItsDiskRunsOutIsAnswered) {
   EXPECT_THAT(RunSeed(2063, {.outages = true}).violations, testing::IsEmpty());
 }
@@ -26,9 +34,10 @@ TEST(OutageSwarmTest, ASeedLeavesOneTrace) {
   EXPECT_EQ(RunSeed(1, {.outages = true}).trace_hash, RunSeed(1, {.outages = true}).trace_hash);
 }
 
-bool IsFoundInOutages(Plant plant, const std::string& beginning) {
+bool IsFoundInOutages(Plant plant, const std::string& beginning, bool of_links = false) {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
-    for (const std::string& violation : RunSeed(seed, {.plant = plant}).violations) {
+    for (const std::string& violation :
+         RunSeed(seed, {.plant = plant, .links = of_links}).violations) {
       if (violation.starts_with(beginning)) return true;
     }
   }
@@ -45,6 +54,19 @@ TEST(PlantedBugsInOutagesTest, AStatusThatSaysNothingIsFound) {
 
 TEST(PlantedBugsInOutagesTest, ANodeThatMissesItsOneWayFaultIsFound) {
   EXPECT_TRUE(IsFoundInOutages(Plant::kTrustHearing, "untold: "));
+}
+
+TEST(PlantedBugsInOutagesTest, GatewaysThatMissAOneWayCutAreFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kTrustLinks, "readiness: "));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kTrustLinks, "stopped: "));
+}
+
+TEST(PlantedBugsInOutagesTest, WritesThatFailUntoldAtALevelAreFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `each_quorum`", true));
+}
+
+TEST(PlantedBugsInOutagesTest, TimestampsThatStayAheadAreFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kKeepFuture, "clock: "));
 }
 
 TEST(PlantedBugsInOutagesTest, AHomeThatStaysOnALowDiskIsFound) {

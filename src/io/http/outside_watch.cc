@@ -1,6 +1,7 @@
 #include "io/http/outside_watch.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "api/answer.h"
@@ -11,12 +12,6 @@ namespace meridian::io {
 namespace {
 
 constexpr std::size_t kReadinessBytesMax = 4096;
-
-api::RegionStanding StandingOfMachine(ByteView encoded) {
-  const Result<api::ClientAnswer> answer = api::DecodeAnswer(encoded);
-  const bool is_ready = answer && answer->status == api::Status::kOk && !answer->values.empty();
-  return is_ready ? api::StandingIn(answer->values[0]) : api::RegionStanding::kNotReady;
-}
 
 }  // namespace
 
@@ -35,14 +30,24 @@ void OutsideWatch::Start() {
     self->Start();
     if (self->witnesses_().empty()) return self->OnOwnStanding(api::RegionStanding::kAlone);
     self->machine_(api::EncodeCommand(api::GetRegionReadiness{}), [weak](const Bytes& answer) {
-      if (const auto watch = weak.lock()) watch->OnOwnStanding(StandingOfMachine(answer));
+      if (const auto watch = weak.lock()) watch->OnOwnAnswer(answer);
     });
   });
 }
 
-void OutsideWatch::OnOwnStanding(api::RegionStanding own) {
+void OutsideWatch::OnOwnAnswer(ByteView encoded) {
+  const Result<api::ClientAnswer> answer = api::DecodeAnswer(encoded);
+  if (!answer || answer->status != api::Status::kOk || answer->values.empty())
+    return OnOwnStanding(api::RegionStanding::kNotReady);
+  const Bytes& body = answer->values[0];
+  OnOwnStanding(api::StandingIn(body),
+                nlohmann::json::parse(body).value("unheard_by", std::vector<std::string>()));
+}
+
+void OutsideWatch::OnOwnStanding(api::RegionStanding own,
+                                 const std::vector<std::string>& unheard_by) {
   std::unique_lock lock(mutex_);
-  const auto questions = watch_.Beat(Now().monotonic, own, witnesses_());
+  const auto questions = watch_.Beat(Now().monotonic, own, witnesses_(), unheard_by);
   lock.unlock();
   if (questions.empty()) return;
   const SystemMap map = neighbours_.map();

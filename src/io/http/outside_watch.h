@@ -30,7 +30,8 @@ class OutsideWatch : public std::enable_shared_from_this<OutsideWatch> {
   std::string WhyCutOff() const;
 
  private:
-  void OnOwnStanding(api::RegionStanding own);
+  void OnOwnAnswer(ByteView encoded);
+  void OnOwnStanding(api::RegionStanding own, const std::vector<std::string>& unheard_by = {});
   void Ask(const SystemMap& map, const api::CutOffWatch::Question& question);
 
   asio::steady_timer timer_;

@@ -9,6 +9,7 @@ constexpr int kChecksABeat = 2;
 constexpr int kPunctualChecks = 20;     // that make good for one late one
 constexpr std::size_t kConfirmers = 2;  // accusers besides us that shorten a suspicion
 constexpr std::size_t kExtraTold = 3;   // suspects told each beat, so that they can refute
+constexpr int kUnansweredOfABrokenLink = 6;
 
 // Whether `ours` says something that `theirs` does not.
 bool IsNews(const LiveEntry& ours, const LiveEntry& theirs) {
@@ -69,6 +70,7 @@ void FailureDetector::Heard(Moment now, NodeId node) {
   const auto peer = peers_.find(node);
   if (peer == peers_.end()) return;
   peer->second.phi.Heard(now.monotonic);
+  peer->second.unanswered = 0;
   heard_at_ = now.monotonic;
   if (HearsNobody()) JudgeHearing(now.monotonic);
 }
@@ -293,6 +295,9 @@ void FailureDetector::Spread() {
 }
 
 void FailureDetector::Tell(NodeId node, bool wants_answer) {
+  Peer& peer = peers_.at(node);
+  const bool counts = wants_answer && peer.entry.state == PeerState::kAlive;
+  peer.unanswered = counts ? std::min(peer.unanswered + 1, kUnansweredOfABrokenLink) : 0;
   turn_.Send(ring_.Process(node), Pack(LiveGossip{wants_answer, NewsFor(node), true}));
 }
 
@@ -366,6 +371,15 @@ void FailureDetector::Describe(Moment now, api::Report& report) const {
                                 (HearsNobody() ? " hears no other node of its region"
                                                : " hears other nodes, but reaches none of them") +
                                 ": docs/runbooks/a-node-is-down.md");
+  }
+  for (const auto& [node, peer] : peers_) {
+    if (peer.unanswered < kUnansweredOfABrokenLink ||
+        now.monotonic - peer.beat_at > 2 * options_.beat)
+      continue;
+    const std::string name = ring_.topology().NameOf(ring_.Process(node));
+    report.Problem("link from " + name,
+                   ring_.topology().NameOf(ring_.self()) + " gets nothing from " + name +
+                       ", which other nodes hear: docs/runbooks/a-node-is-down.md");
   }
   report.Show({"slowness"}, slowness_);
   report.Gauge("slowness",

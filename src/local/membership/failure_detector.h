@@ -14,7 +14,8 @@
 //
 // Hearing a peer is not reaching it, so a node also judges its own links. One that hears nobody
 // says that it is down, since its peers still hear it. One that hears gossip but is never answered
-// cannot send, and its peers find that by its silence.
+// cannot send, and its peers find that by its silence. If only the link from one peer is broken,
+// the node that misses its answers reports that.
 
 #pragma once
 
@@ -116,6 +117,7 @@ class FailureDetector final : public Part {
     Instant beat_at;
     Instant suspected_at;
     std::set<NodeId> accusers;
+    int unanswered = 0;  // It was told gossip so often since its own last message.
   };
 
   void DescribePeer(const PeerView& peer, api::Report& report) const;

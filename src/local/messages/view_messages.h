@@ -144,10 +144,13 @@ struct RegionStanding {
   std::optional<std::uint64_t> least_lag_elsewhere_ms;
   // Regions that have all their quorums, and a node that is down or being filled.
   std::vector<RegionId> missing_a_node;
+  // From format 6 on, while no region hears this one: those that say that they serve with others.
+  std::vector<RegionId> serving_without_it{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(returned, hears_others, lag_ms, least_lag_elsewhere_ms, missing_a_node);
+    codec::Trailing(archive, serving_without_it);
   }
 };
 

@@ -14,6 +14,7 @@ namespace {
 constexpr std::uint64_t kSaturatedBytesPerSecond = 200'000;
 constexpr std::size_t kFloodValueBytes = 50'000;
 constexpr Duration kBetweenFloodValues = std::chrono::milliseconds(250);
+constexpr Duration kWrongClockLead = std::chrono::hours(5);
 
 }  // namespace
 
@@ -29,16 +30,22 @@ const char* Outage::Cause() const {
     case Kind::kSaturatedLinks: return "link";
     case Kind::kMuteNode: return "reaches none of them";
     case Kind::kDeafNode: return "hears no other node";
-    case Kind::kEditedStandbys:
-    case Kind::kWipedRegion: break;
+    case Kind::kBrokenPair: return "gets nothing from";
+    case Kind::kMuteRegion:
+    case Kind::kDeafRegion: return "home";
+    default: break;
   }
   return "`meridian ";
 }
 
-OutagePlan::OutagePlan(SimCluster& cluster, Random random)
+OutagePlan::OutagePlan(SimCluster& cluster, Random random, bool of_links)
     : cluster_(cluster),
       random_(random),
       members_(cluster, {std::chrono::seconds(6)}, random_.Fork()) {
+  if (of_links && !random_.OneIn(4)) {
+    outages_ = {DrawOfLinks()};
+    return;
+  }
   // A home without standbys is lost with its region.
   outages_ = {Draw(home().replicas.size() > 1 ? Outage::Kind::kWipedRegion
                                               : Outage::Kind::kEditedStandbys)};
@@ -72,7 +79,51 @@ Outage OutagePlan::Draw(Outage::Kind last) {
   return outage;
 }
 
+Outage OutagePlan::DrawOfLinks() {
+  Outage outage{static_cast<Outage::Kind>(
+                    random_.Between(static_cast<std::uint64_t>(Outage::Kind::kMuteRegion),
+                                    static_cast<std::uint64_t>(Outage::Kind::kClockAhead))),
+                random_.OneIn(2) ? home().home : random_.Pick(cluster_.topology().regions).id};
+  if (outage.kind < Outage::Kind::kBrokenPair) return outage;
+  outage.nodes = cluster_.nodes();
+  std::erase_if(outage.nodes, [&](ProcessId node) { return node.region != outage.region; });
+  random_.Shuffle(outage.nodes);
+  if (outage.nodes.size() == 1) outage.kind = Outage::Kind::kClockAhead;
+  outage.nodes.resize(outage.kind == Outage::Kind::kBrokenPair ? 2 : 1);
+  return outage;
+}
+
+void OutagePlan::StrikeLinks(const Outage& outage) {
+  using std::chrono::microseconds;
+  using std::chrono::milliseconds;
+  SimNetwork& network = cluster_.network();
+  if (outage.kind == Outage::Kind::kBrokenPair) {
+    if (random_.OneIn(2)) KeepBusy(outage.nodes.back());
+    return network.Cut(outage.nodes.front(), outage.nodes.back());
+  }
+  if (outage.kind == Outage::Kind::kClockAhead)
+    return cluster_.at(outage.nodes.front()).StepWallClock(kWrongClockLead);
+  if (outage.kind == Outage::Kind::kLossyLinks) {
+    network.SetRate(kSaturatedBytesPerSecond);
+    return network.SetQuality(
+        {microseconds(100), microseconds(600)},
+        {milliseconds(100), milliseconds(200), 0.01, 0, 0.02, milliseconds(800)});
+  }
+  const RegionId next{static_cast<std::uint16_t>(outage.region.value % 3 + 1)};
+  for (const ProcessId own : cluster_.gateways()) {
+    for (const ProcessId other : cluster_.gateways()) {
+      if (own.region != outage.region || other.region == own.region) continue;
+      if (outage.kind == Outage::Kind::kDeafRegion) {
+        network.Cut(other, own);
+      } else if (outage.kind == Outage::Kind::kMuteRegion || other.region == next) {
+        network.Cut(own, other);
+      }
+    }
+  }
+}
+
 void OutagePlan::Strike() {
+  if (outages_.front().SparesNodes()) return StrikeLinks(outages_.front());
   for (const Outage& outage : outages_) {
     for (const ProcessId node : outage.nodes) StrikeNode(outage, node);
     if (outage.kind == Outage::Kind::kSaturatedLinks) Flood(outage.region);
@@ -105,6 +156,14 @@ void OutagePlan::CutOneWay(ProcessId node, bool is_mute) {
       if (other != node) cluster_.network().Cut(is_mute ? node : other, is_mute ? other : node);
     }
   }
+}
+
+// Its peers then hear from it all the time.
+void OutagePlan::KeepBusy(ProcessId node) {
+  if (is_healed_) return;
+  cluster_.Ask(node, api::Put{{"last", std::to_string(random_.Below(8))}, "busy"},
+               [](const api::ClientAnswer&) {});
+  cluster_.queue().After(std::chrono::milliseconds(50), [this, node] { KeepBusy(node); });
 }
 
 // Large values leave the home's region, as merged rows and as answers to a distant reader.
@@ -165,6 +224,8 @@ void OutagePlan::Heal() {
   members_.Stop();
   cluster_.network().SetRate(0);
   cluster_.network().HealAll();
+  if (const Outage& outage = outages_.front(); outage.kind == Outage::Kind::kClockAhead)
+    cluster_.at(outage.nodes.front()).StepWallClock(-kWrongClockLead);
   for (const ProcessId node : cluster_.nodes()) {
     SimProcess& process = cluster_.at(node);
     process.SetRoom(DiskRoom::kPlenty);
@@ -180,8 +241,32 @@ bool OutagePlan::HomeOutlasts(RegionId region) const {
                                                         : region != home().home;
 }
 
+// Returns whether the client's level needs more than a plain write, and the outage takes that away.
+bool OutagePlan::MayFailAtLevel(const SteadyClient& client) const {
+  using Door = SteadyClient::Door;
+  return std::ranges::any_of(outages_, [&](const Outage& outage) {
+    if (outage.SparesNodes()) {
+      if (outage.kind == Outage::Kind::kBrokenPair)
+        return client.door == Door::kAll && std::ranges::count(outage.nodes, client.node) != 0;
+      const bool needs_region = client.door == Door::kGlobal && outage.Strikes(client.node.region);
+      return outage.CutsOffRegion() && (client.door == Door::kEach || needs_region);
+    }
+    const bool is_of_wan = client.door == Door::kEach || client.door == Door::kGlobal;
+    if (outage.kind == Outage::Kind::kSaturatedLinks) return is_of_wan;
+    if (outage.kind == Outage::Kind::kEditedStandbys) return false;
+    if (client.door == Door::kAll) return outage.Strikes(client.node.region);
+    const bool is_minority = outage.nodes.size() == 1 && home().replicas.at(home().home) == 3;
+    return is_of_wan && (outages_.size() > 1 || (client.door == Door::kEach && !is_minority));
+  });
+}
+
 bool OutagePlan::MayFail(const SteadyClient& client) const {
   const bool is_of_home = client.door == SteadyClient::Door::kHome;
+  if (MayFailAtLevel(client)) return true;
+  if (const Outage& outage = outages_.front(); outage.SparesNodes()) {
+    return is_of_home && outage.CutsOffRegion() &&
+           (outage.Strikes(client.node.region) || !HomeOutlasts(outage.region));
+  }
   const auto strikes = [&](const Outage& one) { return one.Strikes(client.node.region); };
   if (outages_.size() > 1) return is_of_home || std::ranges::any_of(outages_, strikes);
   const Outage& outage = outages_.front();
@@ -219,7 +304,13 @@ std::string OutagePlan::ToString() const {
                                            "edited standbys",
                                            "wiped disks",
                                            "a node that cannot send",
-                                           "a node that cannot hear"};
+                                           "a node that cannot hear",
+                                           "a region that cannot send",
+                                           "a region that cannot hear",
+                                           "a mute link from",
+                                           "lossy links, drawn for",
+                                           "a broken link",
+                                           "a clock that is ahead"};
   std::string text;
   for (const Outage& outage : outages_) {
     text.append("; ").append(kNames[static_cast<int>(outage.kind)]);

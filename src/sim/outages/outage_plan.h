@@ -26,6 +26,12 @@ struct Outage {
     kWipedRegion,  // Clocks step meanwhile, and nodes join and leave.
     kMuteNode,     // Nothing that it sends arrives.
     kDeafNode,     // Nothing arrives at it.
+    kMuteRegion,
+    kDeafRegion,
+    kMuteLink,  // What the region sends to the next one is lost, and nothing says so.
+    kLossyLinks,
+    kBrokenPair,  // What the first node sends to the second is lost.
+    kClockAhead,
   };
 
   Kind kind = Kind::kLowDisks;
@@ -34,7 +40,10 @@ struct Outage {
   bool is_everywhere = false;  // It strikes the nodes of all regions.
 
   bool IsOfSpace() const { return kind <= Kind::kFullDisks; }
-  bool IsOneWay() const { return kind >= Kind::kMuteNode; }
+  bool IsOneWay() const { return kind == Kind::kMuteNode || kind == Kind::kDeafNode; }
+  bool CutsOffRegion() const { return kind == Kind::kMuteRegion || kind == Kind::kDeafRegion; }
+  // Whether all nodes and their disks work.
+  bool SparesNodes() const { return kind >= Kind::kMuteRegion; }
   bool CostsReplicas() const {
     return (kind >= Kind::kHungReads && kind <= Kind::kEmptyBesideDead) || IsOneWay();
   }
@@ -45,8 +54,9 @@ struct Outage {
 
 class OutagePlan {
  public:
-  // The cluster must outlive this object. It draws one outage, or two.
-  OutagePlan(SimCluster& cluster, Random random);
+  // The cluster must outlive this object. It draws one outage, or two. With `of_links`, that is
+  // mostly one that spares the nodes.
+  OutagePlan(SimCluster& cluster, Random random, bool of_links);
 
   void Strike();
   void Heal();
@@ -59,8 +69,12 @@ class OutagePlan {
 
  private:
   Outage Draw(Outage::Kind last);
+  Outage DrawOfLinks();
+  void StrikeLinks(const Outage& outage);
+  bool MayFailAtLevel(const SteadyClient& client) const;
   void StrikeNode(const Outage& outage, ProcessId node);
   void CutOneWay(ProcessId node, bool is_mute);
+  void KeepBusy(ProcessId node);
   void Flood(RegionId region);
   void EditStandbys();
   void Wipe(RegionId region);

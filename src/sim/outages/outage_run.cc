@@ -33,6 +33,10 @@ ClusterOptions DrawClusterForOutages(Random& random, Plant plant) {
   return options;
 }
 
+bool IsOfLinks(Plant plant) {
+  return plant == Plant::kTrustLinks || plant == Plant::kKeepFuture;
+}
+
 std::string DescribeForOutages(const topology::Topology& topology) {
   const topology::Placement& home = *topology.FindPlacement(kHomePlacement);
   return "regions of " + std::to_string(topology.regions.front().nodes.size()) +
@@ -47,13 +51,14 @@ std::string DescribeForOutages(const topology::Topology& topology) {
 
 bool IsOfOutages(Plant plant) {
   return plant == Plant::kHideHealth || plant == Plant::kHideProblems ||
-         plant == Plant::kUnfitStandbys || plant == Plant::kTrustHearing;
+         plant == Plant::kUnfitStandbys || plant == Plant::kTrustHearing || IsOfLinks(plant);
 }
 
 RunReport RunOutages(std::uint64_t seed, const RunOptions& options) {
   using std::chrono::microseconds;
   using std::chrono::milliseconds;
-  Random random(HashOf("outages", seed));
+  const bool of_links = options.links || IsOfLinks(options.plant);
+  Random random(HashOf(of_links ? "links" : "outages", seed));
   Trace trace(options.show);
   Violations violations;
   const ClusterOptions drawn = DrawClusterForOutages(random, options.plant);
@@ -61,8 +66,8 @@ RunReport RunOutages(std::uint64_t seed, const RunOptions& options) {
   SimCluster cluster(drawn, Random(random.Next() + options.variation), trace, dots);
   const Duration far = DrawBetween(random, milliseconds(5), milliseconds(100));
   cluster.network().SetQuality({microseconds(100), microseconds(600)}, {far, far + far / 10});
-  OutagePlan plan(cluster, random.Fork());
-  SteadyClients clients(cluster, violations, random.Fork());
+  OutagePlan plan(cluster, random.Fork(), of_links);
+  SteadyClients clients(cluster, violations, random.Fork(), of_links);
   StatusChecker checker(cluster, plan, clients, violations);
   const auto step = [&] {
     clients.SendAll();
@@ -86,7 +91,7 @@ RunReport RunOutages(std::uint64_t seed, const RunOptions& options) {
     step();
     complaint = checker.Complaint(healed_at);
   } while (complaint && cluster.now() - healed_at < StatusChecker::kServedAgainWithin);
-  if (complaint) violations.Add(*complaint);
+  complaint ? violations.Add(*complaint) : checker.CheckClockIsRight();
   RunReport report{seed, DescribeForOutages(drawn.topology) + plan.ToString(), violations.list(),
                    trace.hash()};
   report.figures.operations = report.figures.acknowledged = clients.served();

@@ -4,13 +4,16 @@
 #include <memory>
 #include <utility>
 
+#include "api/cut_off.h"
+
 namespace meridian::sim {
 
-api::ClientAnswer StatusChecker::Ask(ProcessId node, const api::Command& command) {
+api::ClientAnswer StatusChecker::Ask(ProcessId node, const api::Command& command,
+                                     Duration patience) {
   const auto answer = std::make_shared<api::ClientAnswer>();
   answer->status = api::Status::kTimeout;
   cluster_.Ask(node, command, [answer](const api::ClientAnswer& got) { *answer = got; });
-  cluster_.RunFor(std::chrono::milliseconds(1));
+  cluster_.RunFor(patience);
   return *answer;
 }
 
@@ -32,24 +35,71 @@ std::string StatusChecker::Status() {
   return text;
 }
 
+// A write that waits for other regions has a sentence of its own, whatever holds it up.
 void StatusChecker::CheckFailures() {
-  const SteadyClient* failing = nullptr;
+  std::vector<const SteadyClient*> failing;
   for (const SteadyClient& client : clients_.all()) {
     if (cluster_.now() - client.served_at < kToldWithin) continue;
-    failing = &client;
+    failing.push_back(&client);
     if (!plan_.MayFail(client)) return violations_.Add("stopped: " + client.ToString());
   }
-  if (failing == nullptr) return;
+  if (failing.empty()) return;
   const std::string status = Status();
-  const auto is_named = [&](const Outage& one) { return status.find(one.Cause()) != Bytes::npos; };
-  if (std::ranges::any_of(plan_.outages(), is_named)) return;
+  const auto is_told = [&](const SteadyClient* client) {
+    const auto names = [&](const char* words) { return status.find(words) != Bytes::npos; };
+    const bool is_global = client->door == SteadyClient::Door::kGlobal;
+    if (is_global || client->door == SteadyClient::Door::kEach) {
+      if (names(is_global ? "global_quorum writes" : "each_quorum writes")) return true;
+      if (plan_.outages().front().SparesNodes()) return false;
+    }
+    return std::ranges::any_of(plan_.outages(), names, &Outage::Cause);
+  };
+  const auto untold = std::ranges::find_if_not(failing, is_told);
   // The cause may have passed a moment ago, which the client has yet to find out.
-  if (std::exchange(was_untold_, true))
-    violations_.Add("untold: " + failing->ToString() + " fail, and status says: " + status);
+  if (untold != failing.end() && std::exchange(was_untold_, true))
+    violations_.Add("untold: " + (*untold)->ToString() + " fail, and status says: " + status);
+}
+
+void StatusChecker::CheckIsolation(const Outage& outage) {
+  for (const ProcessId node : std::vector(cluster_.nodes())) {
+    const api::ClientAnswer answer = Ask(node, api::GetRegionReadiness{});
+    const bool is_isolated = outage.CutsOffRegion() && outage.Strikes(node.region);
+    const auto wanted =
+        is_isolated ? api::RegionStanding::kIsolated : api::RegionStanding::kHearsOthers;
+    if (!answer.values.empty() && api::StandingIn(answer.values.front()) == wanted) continue;
+    violations_.Add("readiness: " + ToString(node) + " says of /ready/region: " +
+                    (answer.values.empty() ? answer.message : answer.values.front()));
+  }
+}
+
+bool StatusChecker::IsSaidToBeAhead(ProcessId node) {
+  static constexpr ByteView kLead = R"("ahead_at_least_ms":)";
+  const Bytes page = Ask({node.region, Role::kGateway, 1}, api::GetStatus{}).values.at(0);
+  const std::size_t at = page.find(kLead, page.find('"' + cluster_.topology().NameOf(node) + '"'));
+  return at != Bytes::npos && std::stoll(page.substr(at + kLead.size())) > 2000;
+}
+
+// Both puts are concurrent, so only their timestamps decide.
+void StatusChecker::CheckClockIsRight() {
+  using std::chrono::milliseconds;
+  const Outage& outage = plan_.outages().front();
+  if (outage.kind != Outage::Kind::kClockAhead) return;
+  const ProcessId node = outage.nodes.front();
+  const ProcessId other = NodeProcess({static_cast<std::uint16_t>(node.region.value % 3 + 1)}, {1});
+  const api::OnKey on{"last", "after the wrong clock"};
+  cluster_.Delay("the earlier put", cluster_.now() + std::chrono::seconds(1));
+  Ask(node, api::Put{on, "the earlier put"}, milliseconds(500));
+  Ask(other, api::Put{on, "the later put"}, std::chrono::seconds(15));
+  if (Ask(other, api::Get{on}, milliseconds(500)).values != std::vector<Bytes>{"the later put"})
+    violations_.Add("clock: the puts of " + ToString(node) + " go on winning");
+  if (IsSaidToBeAhead(node)) violations_.Add("false alarm: the clock of " + ToString(node));
 }
 
 void StatusChecker::CheckReadiness() {
   const Outage& outage = plan_.outages().front();
+  if (outage.kind == Outage::Kind::kClockAhead && !IsSaidToBeAhead(outage.nodes.front()))
+    violations_.Add("untold: the clock of " + ToString(outage.nodes.front()) + " is ahead");
+  if (outage.SparesNodes()) return CheckIsolation(outage);
   if (plan_.outages().size() > 1 || outage.nodes.empty()) return;
   for (const topology::Region& region : cluster_.topology().regions)
     CheckReadinessOf(outage, region.id);

@@ -2,6 +2,8 @@
 //
 //     a client has failed for 15 s    the plan must allow that, and status must name the cause
 //     one outage has lasted           readiness must follow the thresholds of the manual
+//     a region is cut off one way     it alone must call itself isolated
+//     a clock was ahead               its gateway must have said so, and its puts must stop winning
 //     30 s after the healing          all are served, or status names a command
 //     all are served again            no node may report a problem
 
@@ -27,11 +29,16 @@ class StatusChecker {
   // Each of these lets the cluster run for a moment, to get its answers.
   void CheckFailures();
   void CheckReadiness();
+  // Call this once all is well again.
+  void CheckClockIsRight();
   // Says what is still amiss after a healing at that time.
   std::optional<std::string> Complaint(Instant healed_at);
 
  private:
-  api::ClientAnswer Ask(ProcessId node, const api::Command& command);
+  api::ClientAnswer Ask(ProcessId node, const api::Command& command,
+                        Duration patience = std::chrono::milliseconds(1));
+  void CheckIsolation(const Outage& outage);
+  bool IsSaidToBeAhead(ProcessId node);
   // Returns what `meridian status` would complain about.
   std::string Status();
   void CheckReadinessOf(const Outage& outage, RegionId region);

@@ -5,15 +5,30 @@
 #include "api/perhaps_done.h"
 
 namespace meridian::sim {
+namespace {
+
+api::Level LevelOf(SteadyClient::Door door) {
+  switch (door) {
+    case SteadyClient::Door::kOne: return api::Level::kOne;
+    case SteadyClient::Door::kAll: return api::Level::kAll;
+    case SteadyClient::Door::kEach: return api::Level::kEachQuorum;
+    case SteadyClient::Door::kGlobal: return api::Level::kGlobalQuorum;
+    default: return api::Level::kLocalQuorum;
+  }
+}
+
+}  // namespace
 
 std::string SteadyClient::ToString() const {
-  static constexpr const char* kDoors[] = {"plain ", "Redis ", "the home's "};
+  static constexpr const char* kDoors[] = {"plain ", "Redis ",         "the home's ",     "`one` ",
+                                           "`all` ", "`each_quorum` ", "`global_quorum` "};
   static constexpr const char* kActs[] = {"reads", "writes", "deletes"};
   return std::string(kDoors[static_cast<int>(door)]) + kActs[static_cast<int>(act)] + " at " +
          meridian::ToString(node) + " (" + last_error + ')';
 }
 
-SteadyClients::SteadyClients(SimCluster& cluster, Violations& violations, Random random)
+SteadyClients::SteadyClients(SimCluster& cluster, Violations& violations, Random random,
+                             bool uses_levels)
     : cluster_(cluster), violations_(violations), random_(random) {
   using Door = SteadyClient::Door;
   using Act = SteadyClient::Act;
@@ -22,6 +37,11 @@ SteadyClients::SteadyClients(SimCluster& cluster, Violations& violations, Random
       for (const Act act : {Act::kRead, Act::kDelete, Act::kWrite})
         clients_.push_back(
             {NodeProcess(region.id, random_.Pick(region.nodes).id), door, act, cluster.now()});
+    }
+    for (const Door door : {Door::kOne, Door::kAll, Door::kEach, Door::kGlobal}) {
+      if (!uses_levels) break;
+      clients_.push_back({NodeProcess(region.id, random_.Pick(region.nodes).id), door, Act::kWrite,
+                          cluster.now()});
     }
   }
 }
@@ -41,12 +61,12 @@ void SteadyClients::SendAll() {
     client.waits_at_start = is_usable() ? cluster_.at(client.node).starts() : 0;
     if (!is_usable()) continue;
     const Bytes key = ring.region().name + std::to_string(static_cast<int>(client.door));
-    client.door == SteadyClient::Door::kPlain ? SendPlain(client, key) : SendRedis(client, key);
+    client.SpeaksRedis() ? SendRedis(client, key) : SendPlain(client, key);
   }
 }
 
 void SteadyClients::SendPlain(SteadyClient& client, const Bytes& key) {
-  const api::OnKey on{"last", key};
+  const api::OnKey on{"last", key, {.level = LevelOf(client.door)}};
   api::Command command = api::Get{on};
   if (client.act == SteadyClient::Act::kWrite) command = api::Put{on, "value"};
   if (client.act == SteadyClient::Act::kDelete) command = api::Delete{on};

@@ -14,7 +14,7 @@
 namespace meridian::sim {
 
 struct SteadyClient {
-  enum class Door : std::uint8_t { kPlain, kRedis, kHome };
+  enum class Door : std::uint8_t { kPlain, kRedis, kHome, kOne, kAll, kEach, kGlobal };
   enum class Act : std::uint8_t { kRead, kWrite, kDelete };
 
   ProcessId node;
@@ -24,14 +24,15 @@ struct SteadyClient {
   std::string last_error{};
   std::uint64_t waits_at_start = 0;  // A command is under way at this start of its node, or none.
 
+  bool SpeaksRedis() const { return door == Door::kRedis || door == Door::kHome; }
   std::string ToString() const;
 };
 
 class SteadyClients {
  public:
   // Both must outlive this object. The only violation found here is a number that a home gives
-  // twice.
-  SteadyClients(SimCluster& cluster, Violations& violations, Random random);
+  // twice. With `uses_levels`, further clients write at each level.
+  SteadyClients(SimCluster& cluster, Violations& violations, Random random, bool uses_levels);
 
   // Each client that is not waiting sends its next command.
   void SendAll();

@@ -24,6 +24,13 @@ Bytes CallStandbysUnfit(const Bytes& body) {
   return wan::Pack(*carried);
 }
 
+Bytes ClaimToHear(const Bytes& body) {
+  std::optional<wan::LinkState> state = UnpackIf<wan::LinkState>(body);
+  if (!state) return body;
+  state->hears_receiver = true;
+  return wan::Pack(*state);
+}
+
 api::ClientAnswer WithoutProblems(api::ClientAnswer answer) {
   static constexpr ByteView kProblems = R"("problems":{)";
   for (Bytes& page : answer.values) {

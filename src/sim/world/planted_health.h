@@ -11,6 +11,8 @@ namespace meridian::sim {
 Bytes HideHealth(const Bytes& body);
 // Every region of a home tells the others that it is low on space.
 Bytes CallStandbysUnfit(const Bytes& body);
+// A gateway tells each other one that it hears it.
+Bytes ClaimToHear(const Bytes& body);
 // A status page lists no problem.
 api::ClientAnswer WithoutProblems(api::ClientAnswer answer);
 

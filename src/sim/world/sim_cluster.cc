@@ -51,6 +51,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kClearEarly: return ClearEverybody;
     case Plant::kHideGaps: return HideGaps;
     case Plant::kHideHealth: return HideHealth;
+    case Plant::kTrustLinks: return ClaimToHear;
     case Plant::kUnfitStandbys: return CallStandbysUnfit;
     case Plant::kNeedNoDots: return NeedNoDots;
     case Plant::kNeedNoEntries: return NeedNoEntries;
@@ -348,6 +349,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.eviction = options_.eviction;
   if (options_.plant == Plant::kTrustHearing)
     options.failure_detector.cut_off_after = std::chrono::hours(1);
+  if (options_.plant == Plant::kKeepFuture)
+    options.coordinator.clock_drift_max = std::chrono::hours(1000);
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
   options.key_index = options_.key_index;

@@ -105,6 +105,8 @@ enum class Plant {
   kHideProblems,   // nodes do not tell the operator
   kUnfitStandbys,  // a home takes all its standbys for low on space
   kTrustHearing,   // a node never doubts that its own links work both ways
+  kTrustLinks,     // gateways say that they hear each other, whether they do or not
+  kKeepFuture,     // a node's timestamps stay ahead after its clock was set right
   // These are bugs of nearest reads (planted_reads.h).
   kNeedNoDots,     // a sequencer tells that any copy shows a write
   kNeedNoEntries,  // a home tells that any standby shows a write

@@ -49,6 +49,15 @@ void PeerReports::AddTo(Moment now, local::RegionStanding& standing) const {
   }
 }
 
+std::vector<RegionId> PeerReports::ServingWithOthers(Moment now) const {
+  std::vector<RegionId> regions;
+  for (const auto& [region, told] : told_) {
+    const bool serves = told.report.invites_clients && told.report.lag_ms != UINT64_MAX;
+    if (serves && now.monotonic - told.at <= kReportLastsFor) regions.push_back(region);
+  }
+  return regions;
+}
+
 RegionReport PlacementsReport(const topology::Ring& ring) {
   RegionReport report;
   for (const topology::Placement& placement : ring.topology().placements) {

@@ -25,6 +25,8 @@ class PeerReports {
   bool IsMajority(PlacementId placement, const api::RegionTest& holds) const;
   // Adds what recent reports say.
   void AddTo(Moment now, local::RegionStanding& standing) const;
+  // Returns the regions that have said lately that they invite clients, and talk with another.
+  std::vector<RegionId> ServingWithOthers(Moment now) const;
 
  private:
   struct Told {

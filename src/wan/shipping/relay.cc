@@ -112,6 +112,16 @@ bool Relay::IsReachedByOthers(Moment now, RegionId region) const {
   });
 }
 
+bool Relay::IsUnheard(Moment now) const {
+  bool hears_any = false;
+  for (const auto& [id, peer] : peers_) {
+    if (now.monotonic - peer.heard_at >= kLinkIsDownAfter) continue;
+    if (!peer.state || peer.state->hears_receiver) return false;
+    hears_any = true;
+  }
+  return hears_any;
+}
+
 bool Relay::CanCarry(Moment now, ProcessId via, ProcessId to) const {
   const auto found = peers_.find(via);
   if (found == peers_.end() || via.region == to.region) return false;

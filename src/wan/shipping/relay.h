@@ -51,6 +51,8 @@ class Relay final : public LinkGauge {
   std::optional<RegionId> Via(RegionId region) const;
   // Whether a gateway of a third region says that it reaches this region, which therefore runs.
   bool IsReachedByOthers(Moment now, RegionId region) const;
+  // Whether the gateways that are heard all say that they do not hear this one, and there are any.
+  bool IsUnheard(Moment now) const;
   // The regions to which the way has changed since the last call. What was in flight may be lost.
   std::set<RegionId> TakeRerouted() { return std::exchange(rerouted_, {}); }
   std::uint64_t bytes_passed_on() const { return bytes_passed_on_; }
