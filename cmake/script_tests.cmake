@@ -48,8 +48,7 @@ add_test(NAME clients_python_unit COMMAND ${python} -m unittest discover tests
 set_tests_properties(clients_javascript_unit clients_python_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 
 # The page at /console: what it makes of what processes say, and the whole of it in Chromium.
-add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}/tests/console/judge.test.mjs
-                                   ${PROJECT_SOURCE_DIR}/tests/console/history.test.mjs
+add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}/tests/console/history.test.mjs
                                    ${PROJECT_SOURCE_DIR}/tests/console/homes.test.mjs)
 set_tests_properties(console_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 add_test(NAME console

@@ -430,6 +430,12 @@ paths:
       summary: All concurrent versions of a key
       parameters: [$ref: '#/components/parameters/Key']
       responses: *report
+  /home/{key}:
+    get:
+      tags: [operations]
+      summary: The type of a key in a home, and up to 10,000 of its entries
+      parameters: [$ref: '#/components/parameters/Key']
+      responses: *report
   /health:
     get: {tags: [operations], summary: Whether the process runs, security: [], responses: *report}
   /ready:
@@ -532,7 +538,7 @@ paths:
         - {name: last, in: query, schema: {type: integer, minimum: 1, maximum: 90, default: 90}}
       responses: *report
   /system:
-    get: {tags: [operations], summary: What every process of the system says of itself, responses: *report}
+    get: {tags: [operations], summary: What every process of the system says of itself, and what is wrong, responses: *report}
   /at/{process}/{path}:
     get:
       tags: [operations]

@@ -35,14 +35,6 @@ std::string FormatNumber(double number, int digits) {
   return text;
 }
 
-std::string FormatBytes(std::uint64_t bytes) {
-  constexpr const char* kUnits[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-  auto number = static_cast<double>(bytes);
-  std::size_t unit = 0;
-  for (; number >= 999.95 && unit < 6; ++unit) number /= 1000;
-  return FormatNumber(number, unit == 0 ? 0 : 1) + ' ' + kUnits[unit];
-}
-
 std::string FormatDuration(Duration duration) {
   const auto microseconds = static_cast<double>(duration.count());
   if (microseconds < 1000) return FormatNumber(microseconds, 0) + " us";

@@ -14,12 +14,12 @@
 
 #include "base/bytes.h"
 #include "base/count_text.h"
+#include "base/size_text.h"
 #include "base/time.h"
 #include "cli/color.h"
 
 namespace meridian::cli {
 
-std::string FormatBytes(std::uint64_t bytes);
 std::string FormatDuration(Duration duration);
 // With so many digits after the point.
 std::string FormatNumber(double number, int digits);

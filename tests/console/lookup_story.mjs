@@ -28,12 +28,14 @@ async function showsWhatRedisShows() {
   const long = `${"x".repeat(300)}end`;
   for (const words of [["set", "brief", "x", "px", "200"], ["set", "stock", "100"], ["decr", "stock"], ["set", "session", "Ada", "ex", "900"],
     ["set", "long", long], ["incrby", "large", "9007199254740993"], ["sadd", "tags", "a", "b"], ["hset", "user", "name", "Ada"],
-    ["hincrby", "user", "visits", "3"], ["zadd", "board", ...many], ["hset", "wide", ...many]]) redis(...words);
+    ["hincrby", "user", "visits", "3"], ["zadd", "board", ...many], ["hset", "wide", ...many], ["set", ".", "dot"], ["sadd", "..", "dots"]]) redis(...words);
   execFileSync("redis-cli", ["-e", "-p", NEAR_REDIS, "-x", "set", "binary"], { input: Buffer.from([0xff, 0xfe]) });
   await pause(200);
   meridian("region", "check", "eu-west", "--wait", "30");
   const expected = {
     brief: /^not found$/,
+    ".": /^dot set /,
+    "..": /^set with 1 entry: dots$/,
     stock: new RegExp(`^${redis("get", "stock")} set [^;]*$`),
     session: /^Ada set .*; expires in 1[45] min/,
     long: new RegExp(`^${redis("get", "long")}$`),
@@ -50,7 +52,6 @@ async function showsWhatRedisShows() {
     assert.equal(cells.length, 2, key);
     for (const cell of cells) (shown instanceof RegExp ? assert.match : assert.equal)(cell, shown, `${key}: ${cell.slice(0, 200)}`);
   }
-  assert.match((await lookUp(".")).summary, /A browser cannot ask for this key/);
 }
 
 async function findsEveryDifference() {
@@ -62,6 +63,26 @@ async function findsEveryDifference() {
   }
   await fits(browser, "lookup");
   meridian("dev", "heal", "us-east", "eu-west");
+}
+
+async function showsEveryTypeOfAHome() {
+  const inHome = (...words) => redis("-n", "1", ...words);
+  for (const words of [["set", "text", "Ada", "ex", "900"], ["rpush", "queue", "b", "a", "b"], ["sadd", "tags", "b", "a"],
+    ["hset", "user", "visits", "3", "name", "Ada"], ["zadd", "board", "2", "a", "1.5", "b"], ["xadd", "log", "1-1", "event", "login"],
+    ["rpush", "long", ...Array.from({ length: 10_001 }, (_, index) => String(index))]]) inHome(...words);
+  const expected = {
+    absent: "not found",
+    queue: `list with 3 entries: ${inHome("lrange", "queue", "0", "-1").replaceAll("\n", ", ")}`,
+    tags: "set with 2 entries: a, b",
+    user: "hash with 2 entries: name = Ada, visits = 3",
+    board: `sorted set with 2 entries: ${pairs(inHome("zrange", "board", "0", "-1", "withscores")).join(", ")}`,
+    log: `stream with 1 entry: ${inHome("xrange", "log", "-", "+").replaceAll("\n", " ")}`,
+    long: inHome("lrange", "long", "0", "9999"),
+  };
+  await browser.evaluate(`space.value = "jobs"`);
+  for (const [key, shown] of Object.entries(expected)) assert.deepEqual((await lookUp(key)).cells, [shown], key);
+  assert.match(await browser.evaluate("found.innerText"), /10,001 entries, of which 10,000 are shown/);
+  assert.match((await lookUp("text")).cells[0], /^Ada expires in 1[45] min/);
 }
 
 async function saysThatContactIsLost() {
@@ -82,8 +103,7 @@ try {
   assert.equal(await browser.evaluate("space.selectedOptions[0].text"), "0: app");
   await showsWhatRedisShows();
   await findsEveryDifference();
-  await browser.evaluate(`space.value = "jobs"`);
-  assert.match((await lookUp("queue")).summary, /Only Redis clients can read the keys of a home/);
+  await showsEveryTypeOfAHome();
   await saysThatContactIsLost();
   assert.deepEqual(browser.errors, []);
 } finally {

@@ -31,6 +31,7 @@ export function wellSystem(regions = ["us-east", "eu-west"]) {
     regions: regions.map((name) => ({ name, state: "serving" })),
     namespaces: [{ name: "default", copies: { "us-east": 3, "eu-west": 3 } }],
     processes: regions.flatMap(of),
+    findings: [],
   };
 }
 

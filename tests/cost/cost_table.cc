@@ -233,6 +233,7 @@ Cases DataRoutes() {
       {kConstant, "DELETE /kv/k0051"},
       {kConstant, "GET /ring/k0050"},
       {kConstant, "GET /conflicts/k0050"},
+      {kConstant, "GET /home/k0050", "", 400},
       {kConstant, "GET /counter/$counter"},
       {kConstant, R"(POST /counter/$counter {"id":"%g.once"})"},
       {kConstant, "PUT /counter/$counter?TTL=1000"},

@@ -30,7 +30,7 @@ class HungDiskTest(PageTest):
                 counts = self.connect(port).many(("INCR", f"{port}:{key}") for key in range(32))
                 self.assertEqual(counts, [1] * 32)
         follow_runbook(self.as_installed, *verify)
-        self.says("meridian status", 0, "the disk of us-east-2 has been slow")
+        self.says("meridian status", 0, "The disk of us-east-2 has been slow")
 
 
 class MovingCase(PageTest):

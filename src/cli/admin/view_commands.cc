@@ -16,6 +16,8 @@
 #include "cli/sandbox/probe.h"
 #include "cli/text.h"
 #include "cli/view.h"
+#include "io/diagnosis/diagnosis.h"
+#include "io/loop/clocks.h"
 
 namespace meridian::cli {
 namespace {
@@ -157,41 +159,6 @@ std::string NodesText(const std::map<std::string, json>& statuses) {
   return seen.empty() ? std::string() : '\n' + table.Text();
 }
 
-std::string DamageText(const std::vector<Page>& pages) {
-  std::string text;
-  for (const Page& page : pages) {
-    if (!page.status || page.status->value("damaged_stores", 0) == 0) continue;
-    text += '\n' + page.name + " has salvaged damaged files: docs/runbooks/a-disk-is-damaged.md\n";
-  }
-  return text;
-}
-
-std::string SlownessText(const std::map<std::string, json>& statuses) {
-  std::string text;
-  for (const auto& [name, status] : statuses) {
-    if (status.value("starved", false))
-      text += '\n' + name + " is short of CPU time: docs/runbooks/a-node-is-down.md\n";
-    if (status.value("disk_slow", false) && !status.value("disk_hung", false))
-      text += "\nthe disk of " + name + " has been slow: docs/runbooks/a-disk-hangs.md\n";
-  }
-  return text;
-}
-
-// The nodes of a region often say the same.
-std::set<std::string> ProblemsIn(const std::vector<Page>& pages) {
-  std::set<std::string> problems;
-  for (const Page& page : pages) {
-    if (!page.status) continue;
-    for (const json& problem : page.status->value("problems", json::object())) {
-      if (problem.is_string()) problems.insert(problem.get<std::string>());
-    }
-    const std::string why = page.status->value("why_not", "");
-    if (page.ready || why.empty()) continue;
-    problems.insert((why.starts_with("this node") ? page.name : page.region) + ": " + why);
-  }
-  return problems;
-}
-
 // Who is being filled, how far it is and how long it takes.
 std::string FillsText(const std::vector<Page>& pages) {
   std::string text;
@@ -239,6 +206,46 @@ std::string ClocksOfPages(const topology::Topology& topology, const std::vector<
   return ClocksText(topology, all);
 }
 
+json SystemOf(const topology::Topology& topology, const std::vector<Page>& pages) {
+  json system{{"asked", "this machine"}, {"at", EpochMilliseconds(io::Now().wall)}};
+  for (const topology::Region& region : topology.regions) {
+    if (!topology.IsRemoved(region.id)) system["regions"].push_back({{"name", region.name}});
+  }
+  for (const topology::Namespace& space : topology.namespaces) {
+    json& listed = system["namespaces"].emplace_back(json{{"name", space.name}});
+    for (const auto& [id, copies] : topology.FindPlacement(space.placement)->replicas)
+      listed["copies"][topology.FindRegion(id)->name] = copies;
+  }
+  for (const Page& page : pages) {
+    const auto& gateways = topology.FindRegion(page.region)->gateways;
+    const bool is_gateway = std::ranges::count(gateways, page.name, &topology::Gateway::name) != 0;
+    json& process = system["processes"].emplace_back(json{
+        {"name", page.name}, {"region", page.region}, {"role", is_gateway ? "gateway" : "node"}});
+    if (page.status) {
+      process["status"] = *page.status;
+    } else if (page.refusal.empty()) {
+      process["silent"] = "no answer over HTTP";
+    }
+  }
+  return system;
+}
+
+// The problems come last, where a reader's eye ends. The clocks have their own lines already.
+std::string FindingsText(const std::vector<io::Diagnosis>& findings) {
+  std::string text;
+  std::string problems;
+  for (const io::Diagnosis& one : findings) {
+    if (!one.problem.empty()) {
+      problems += Wrong("problem") + ": " + one.problem + '\n';
+    } else if (one.runbook != "a-clock-is-wrong") {
+      text += (one.level == io::Diagnosis::Level::kNote ? "note: " : "warning: ") + one.what + ' ' +
+              one.why +
+              (one.runbook.empty() ? "\n" : " See docs/runbooks/" + one.runbook + ".md\n");
+    }
+  }
+  return text.empty() && problems.empty() ? text : '\n' + text + problems;
+}
+
 View StatusView(const topology::Topology& topology, bool as_json) {
   const std::vector<Page> pages = PagesOf(topology);
   View view;
@@ -258,15 +265,13 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   view.text = table.Text() + RefusalsText(pages) + NodesText(statuses);
   for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
   view.text += HomesText(topology, pages) + ClocksOfPages(topology, pages);
-  view.text +=
-      DamageText(pages) + SlownessText(statuses) + FillsText(pages) + DiskGrowthText(statuses);
-  const std::set<std::string> problems = ProblemsIn(pages);
-  if (!problems.empty()) view.text += '\n';
-  for (const std::string& problem : problems) view.text += Wrong("problem") + ": " + problem + '\n';
+  const std::vector<io::Diagnosis> findings = io::Diagnose(SystemOf(topology, pages));
+  view.text += FillsText(pages) + DiskGrowthText(statuses) + FindingsText(findings);
   if (!std::ranges::all_of(pages, &Page::ready))
     view.complaints = {
         "not all are ready; in a sandbox `meridian dev up` starts what does not run"};
-  if (!problems.empty() || !view.complaints.empty()) view.code = kExitNo;
+  const auto is_problem = [](const io::Diagnosis& one) { return !one.problem.empty(); };
+  if (std::ranges::any_of(findings, is_problem) || !view.complaints.empty()) view.code = kExitNo;
   return view;
 }
 

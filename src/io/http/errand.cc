@@ -98,8 +98,11 @@ HttpResponse ReplyOf(const std::string& process, const Result<HttpResponse>& rep
 
 }  // namespace
 
+// A browser would resolve the keys `.` and `..` in a path, but leaves a query alone.
 std::string_view TargetThere(std::string_view target) {
-  target.remove_prefix(ProcessIn(target).size());
+  const std::size_t prefix = ProcessIn(target).size();
+  target.remove_prefix(prefix);
+  if (prefix != 0 && target.starts_with("/?/")) target.remove_prefix(2);
   return target;
 }
 

@@ -8,6 +8,7 @@
 #include "io/history/history.h"
 #include "io/http/admin_log_routes.h"
 #include "io/http/console_file.h"
+#include "io/http/home_key_route.h"
 #include "io/http/http_answers.h"
 #include "io/http/repair_routes.h"
 #include "io/http/type_routes.h"
@@ -24,7 +25,7 @@ namespace http = boost::beast::http;
 struct Path {
   Page page = Page::kKey;
   std::string space = "default";
-  Bytes key;                          // of Page::kKey, kRing, kConflicts and kRevocation
+  Bytes key;                          // of Page::kKey, kRing, kConflicts, kHomeKey and kRevocation
   bool rebuild = false;               // of Page::kAudit
   crdt::PartitionKey from;            // of Page::kSizes
   Bytes repair;                       // of Page::kRepair: its number
@@ -116,6 +117,8 @@ Result<std::optional<Path>> ParsePath(ByteView text) {
     path.page = Page::kRing;
   } else if (Skip(text, "/conflicts/")) {
     path.page = Page::kConflicts;
+  } else if (Skip(text, "/home/")) {
+    path.page = Page::kHomeKey;
   } else if (!Skip(text, "/kv/")) {
     return std::optional<Path>();
   }
@@ -152,6 +155,7 @@ const char* MethodsOf(Page page) {
     case Page::kStatus:
     case Page::kRing:
     case Page::kConflicts:
+    case Page::kHomeKey:
     case Page::kHistory:
     case Page::kOpenApi:
     case Page::kConsole:
@@ -274,6 +278,7 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kRing: return api::Command(api::GetCopy{std::move(path.space), std::move(path.key)});
     case Page::kConflicts:
       return api::Command(api::GetConflicts{{std::move(path.space), std::move(path.key)}});
+    case Page::kHomeKey: return HomeKeyCommand(path.space, path.key);
     case Page::kAudit: return api::Command(api::BeginAudit{path.rebuild});
     case Page::kSizes: return api::Command(api::GetPartitionSizes{path.from});
     case Page::kEvents: return ReadEventsQuery(query);
@@ -383,6 +388,7 @@ std::vector<OfferedPath> OfferedPaths() {
   const std::pair<const char*, Page> pages[] = {
       {"/ring/{key}", Page::kRing},
       {"/conflicts/{key}", Page::kConflicts},
+      {"/home/{key}", Page::kHomeKey},
       {"/health", Page::kHealth},
       {"/ready", Page::kReady},
       {"/metrics", Page::kMetrics},

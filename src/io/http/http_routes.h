@@ -47,6 +47,7 @@ enum class Page : std::uint8_t {
   kStatus,
   kRing,
   kConflicts,
+  kHomeKey,
   kAudit,
   kTopology,
   kSizes,        // of partitions

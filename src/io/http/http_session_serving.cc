@@ -10,6 +10,7 @@
 #include "io/history/history.h"
 #include "io/http/admin_log_routes.h"
 #include "io/http/console_file.h"
+#include "io/http/home_key_route.h"
 #include "io/http/http_session.h"
 #include "io/http/metrics_page.h"
 #include "io/http/openapi_description.h"
@@ -247,6 +248,7 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer, const ProcessFact
     case Page::kNodeReady: return ReadyResponse(answer);
     case Page::kMetrics: return MetricsResponse(answer, facts);
     case Page::kStatus: return StatusResponse(answer, facts.status);
+    case Page::kHomeKey: return HomeKeyResponse(answer);
     case Page::kEvents: return EventsResponse(answer);
     case Page::kRevocation:
     case Page::kAudit:

@@ -3,7 +3,9 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "io/diagnosis/diagnosis.h"
 #include "io/http/http_fetch.h"
+#include "io/loop/clocks.h"
 
 namespace meridian::io {
 namespace {
@@ -14,6 +16,7 @@ namespace http = boost::beast::http;
 constexpr std::size_t kAskedAtOnce = 64;
 constexpr std::chrono::milliseconds kPatience{2'000};
 constexpr std::chrono::milliseconds kGoodFor{1'000};
+constexpr std::chrono::seconds kRatesAreOverAtMost{10};
 constexpr std::size_t kStatusBytesMax = std::size_t{256} << 10;
 
 // {"a":1} and "b":2 make {"a":1,"b":2}
@@ -79,7 +82,13 @@ void SystemSurvey::Finish() {
   for (std::size_t i = 0; i < told_.size(); ++i) {
     processes += (i == 0 ? "" : ",") + WithMembers(map_.processes[i].facts, told_[i]);
   }
-  page_ = WithMembers(map_.facts, R"("processes":[)" + processes + ']') + '\n';
+  const std::string at = std::to_string(EpochMilliseconds(Now().wall));
+  const std::string page =
+      WithMembers(map_.facts, R"("at":)" + at + R"(,"processes":[)" + processes + ']');
+  const bool is_recent = std::chrono::steady_clock::now() - made_ < kRatesAreOverAtMost;
+  const json findings = DiagnosesJson(Diagnose(
+      json::parse(page, nullptr, false), is_recent ? json::parse(page_, nullptr, false) : json()));
+  page_ = WithMembers(page, R"("findings":)" + findings.dump()) + '\n';
   made_ = std::chrono::steady_clock::now();
   for (const Told& told : std::exchange(waiting_, {})) told(page_);
 }

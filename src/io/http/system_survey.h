@@ -2,7 +2,8 @@
 //
 //     {"asked": "us-east-1", "regions": [...],
 //      "processes": [{"name": "us-east-1", ..., "status": {...}},
-//                    {"name": "eu-west-1", ..., "silent": "nobody listens there"}]}
+//                    {"name": "eu-west-1", ..., "silent": "nobody listens there"}],
+//      "findings": [{"level": "warn", "what": "eu-west-1 is not responding.", ...}]}
 //
 // They are asked when somebody wants to know, and never else. However many want to, they are asked
 // once a second at most, 64 at a time, and none is waited for longer than two seconds.

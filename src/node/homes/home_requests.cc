@@ -43,7 +43,8 @@ void HomeRequests::Start(Actor actor) {
 std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Namespace* space) const {
   const topology::Topology& topology = ring_.topology();
   const topology::Placement* const home = space == nullptr ? nullptr : topology.HomeOf(*space);
-  if (home == nullptr) return Refused(api::Status::kBadRequest, "the database has been removed");
+  if (home == nullptr)
+    return Refused(api::Status::kBadRequest, "the namespace has no home, or has been removed");
   if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
     return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
   }

@@ -29,7 +29,7 @@ function bodyOf(text, reviver) {
 
 // What another process answers.
 export function askAt(process, path, options) {
-  return ask(`at/${process}${path}`, options);
+  return ask(`at/${process}${/\/\.\.?(\?|$)/.test(path) ? "/?" : ""}${path}`, options);
 }
 
 // The answer of the first of them that gives one, and who it was.

@@ -7,7 +7,6 @@ import { duration, printable } from "./format.js";
 import { Histories } from "./history.js";
 import { homeRow, homesOf } from "./homes.js";
 import { hottest } from "./hot.js";
-import { judge } from "./judge.js";
 import { linkTable } from "./links.js";
 import { lookUp } from "./lookup.js";
 import { mapOf } from "./map.js";
@@ -90,7 +89,7 @@ function showLostContact() {
 }
 
 function showAll() {
-  const findings = judge(model);
+  const { findings } = model;
   for (const { runbook } of [{ runbook: "a-node-is-down" }, { runbook: "a-region-is-lost" }, ...findings]) {
     if (runbook) keepRunbook(runbook);
   }

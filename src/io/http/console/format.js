@@ -26,15 +26,6 @@ export function bytes(number) {
   return `${power && scaled < 100 ? scaled.toFixed(1) : Math.round(scaled)} ${units[power]}`;
 }
 
-export function sentence(text) {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
-}
-
-// "1 write is pending", "6 writes are pending"
-export function waits(number) {
-  return `${plural(number, "write is", "writes are")} pending`;
-}
-
 export function clock(milliseconds) {
   return new Date(milliseconds).toLocaleTimeString("en-GB");
 }

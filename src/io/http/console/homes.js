@@ -1,6 +1,6 @@
-// The homes that have a log: where each is, how its standbys follow, and what is wrong. Pure.
+// The homes that have a log: where each is, and how its standbys follow. Pure.
 
-import { duration, plural, sentence } from "./format.js";
+import { duration } from "./format.js";
 
 /**
  * @typedef {{heard: boolean, voter: boolean, copy: string, behind_ms: number}} Standby
@@ -10,8 +10,6 @@ import { duration, plural, sentence } from "./format.js";
  * @property {number} index
  * @property {boolean} is_home
  * @property {boolean} serves
- * @property {string} why_not
- * @property {number} discarded
  * @property {Record<string, Standby>} [standbys]
  * @typedef {{name: string, nodes: {status?: {homes?: Record<string, Copy>}}[]}} Region
  * @typedef {ReturnType<typeof homesOf>[number]} Home
@@ -36,7 +34,7 @@ export function homesOf({ regions }) {
   return [...new Set(told.map(({ name }) => name))].sort().map((name) => {
     const copies = told.filter((copy) => copy.name === name).sort(byTerm);
     const standbys = Object.entries(copies[0].standbys ?? {}).map(([region, standby]) => ({ ...standby, region }));
-    return { ...copies[0], copies, standbys };
+    return { ...copies[0], standbys };
   });
 }
 
@@ -59,30 +57,3 @@ export function homeRow(home) {
   return [home.name, home.is_home ? home.region : "–", home.serves ? ["serves", "good"] : ["does not serve", "bad"],
     home.standbys.some(troubleOf) ? [standbys, "warn"] : standbys || "–"];
 }
-
-/** @param {Home} home */
-function judgeHome(home) {
-  /** @type {{level: string, rank: number, weight?: number, what: string, why: string, runbook: string, regions: string[]}[]} */
-  const found = home.standbys.filter(troubleOf).map((standby) => ({
-    level: "warn", rank: 2, what: `The standby of home ${home.name} in ${standby.region} ${troubleOf(standby)}.`,
-    why: `Losing ${home.region} now may stop the home or lose writes.`, runbook: "lag-grows", regions: [standby.region],
-  }));
-  if (!home.serves) {
-    found.push({ level: "bad", rank: 0, weight: 1, what: `Home ${home.name} does not serve.`, why: `${home.region} reports: ${sentence(home.why_not)}`,
-      runbook: "a-region-is-lost", regions: [] });
-  }
-  for (const { region, serves, discarded } of home.copies) {
-    if (serves && region !== home.region) {
-      found.push({ level: "bad", rank: 0, what: `${region} still acts as home ${home.name}.`,
-        why: `It has not heard that ${home.region} was promoted, and its writes will be discarded.`, runbook: "a-region-returns", regions: [region] });
-    }
-    if (discarded) {
-      found.push({ level: "note", rank: 4, what: `${region} has discarded ${plural(discarded, "request")} to home ${home.name}.`,
-        why: "A failover has undone them.", runbook: "a-region-returns", regions: [region] });
-    }
-  }
-  return found;
-}
-
-/** @param {{regions: Region[]}} model */
-export const judgeHomes = (model) => homesOf(model).flatMap(judgeHome);

@@ -1,7 +1,7 @@
 // Reads all that one node's region holds under a key, as its clients would see it.
 
 import { askAt } from "./ask.js";
-import { plural } from "./format.js";
+import { count, plural } from "./format.js";
 
 /**
  * @typedef {string | {value: string, encoding?: string}} Text
@@ -76,6 +76,20 @@ async function readCollection(node, path, { type, linesOf }) {
   } while (rest && lines.length < ENTRIES_MAX);
   const size = `${rest ? "more than " : ""}${plural(lines.length, "entry", "entries")}`;
   return lines.length ? [{ type, lines, size, expiresIn, isCut: rest !== "" }] : [];
+}
+
+/** @type {Record<string, string>} */
+const HOME_TYPES = { string: "value", zset: "sorted set" };
+
+/**
+ * @param {{type: string, size: number, entries: Text[][], expires_in?: number}} page What /home/KEY has answered.
+ * @returns {Part}
+ */
+export function partOfHome({ type, size, entries, expires_in: expiresIn }) {
+  const lines = entries.map((entry) => entry.map(textOf).join(type === "stream" ? " " : " = "));
+  if (type === "set" || type === "hash") lines.sort();
+  const counted = `${plural(size, "entry", "entries")}${size > lines.length ? `, of which ${count(lines.length)} are shown` : ""}`;
+  return { type: HOME_TYPES[type] ?? type, lines, size: type === "string" ? undefined : counted, expiresIn };
 }
 
 /**

@@ -2,8 +2,8 @@
 
 import { askAt, askOneOf } from "./ask.js";
 import { make, table } from "./dom.js";
-import { clock, count, duration, plural, printable, shellWord } from "./format.js";
-import { contentsOf, ENTRIES_MAX } from "./key_contents.js";
+import { clock, count, duration, plural, printable } from "./format.js";
+import { contentsOf, ENTRIES_MAX, partOfHome } from "./key_contents.js";
 
 /**
  * @typedef {import("./key_contents.js").Part} Part
@@ -75,18 +75,32 @@ function summary(answers) {
 }
 
 /**
+ * Any node passes the read on to the home, so there is nothing to compare.
+ * @param {Region[]} regions
+ * @param {string} space
+ * @param {string} key
+ */
+async function lookUpInHome(regions, space, key) {
+  const nodes = regions.flatMap((region) => region.nodes).filter((node) => node.status?.ready);
+  const { status, body } = /** @type {any} */ (await askOneOf(nodes, `/ns/${encodeURIComponent(space)}/home/${encodeURIComponent(key)}`));
+  if (status !== 200 && status !== 404) {
+    return [make("p", { class: "bad" }, `The home could not be read: ${printable(body.message ?? `HTTP status ${status}`)}`)];
+  }
+  return [make("p", { class: "good" }, `${clock(Date.now())}: `, "Read from its home, which all regions share."),
+    table(["Namespace", "Value"], [[space, status === 200 ? partView(partOfHome(body), undefined) : "not found"]])];
+}
+
+/**
  * The regions that hold the namespace are asked at once.
  * @param {{namespaces: Namespace[], regions: Region[]}} model
  * @param {string} space
  * @param {string} key
  */
 export async function lookUp(model, space, key) {
-  const { copies, database, is_in_home: isInHome } = /** @type {Namespace} */ (model.namespaces.find(({ name }) => name === space));
-  if (isInHome || key === "." || key === "..") {
-    return [make("p", { class: "warn" }, isInHome ? "Only Redis clients can read the keys of a home:" : "A browser cannot ask for this key:"),
-      make("pre", {}, isInHome ? `redis-cli -n ${database} type ${shellWord(key)}` : `meridian get ${key} --namespace ${space}`)];
-  }
-  const answers = await Promise.all(model.regions.filter(({ name }) => copies[name]).map((region) => askRegion(region, space, key)));
+  const { copies, is_in_home: isInHome } = /** @type {Namespace} */ (model.namespaces.find(({ name }) => name === space));
+  const regions = model.regions.filter(({ name }) => copies[name]);
+  if (isInHome) return lookUpInHome(regions, space, key);
+  const answers = await Promise.all(regions.map((region) => askRegion(region, space, key)));
   const [text, level] = summary(answers);
   const partition = answers.find(({ place }) => place?.partition !== undefined)?.place?.partition;
   return [make("p", { class: level }, `${clock(Date.now())}: `, text, partition === undefined ? "" : ` Partition ${partition}.`),

@@ -2,8 +2,8 @@
 
 import { draw } from "./dom.js";
 import { duration } from "./format.js";
-import { BEHIND } from "./judge.js";
 
+const BEHIND = 3; // A link that lags by so many seconds changes its colour.
 const BOX = { width: 132, height: 46 };
 const ALL_LABELS = { regions: 4, width: 420 }; // with more of them, or less room, only late links say how late
 

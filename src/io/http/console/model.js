@@ -61,6 +61,20 @@ export function linkBetween(from, to, before) {
   };
 }
 
+/**
+ * Returns when the rows of the region were last compared with those of each other one. One of the two does it.
+ * @typedef {{name: string, answers: boolean, gateways: {status?: {audits?: {region: string, age_seconds: number}[]}}[]}} Compared
+ * @param {Compared} region
+ * @param {{regions: Compared[]}} model
+ */
+export function comparisonsOf(region, { regions }) {
+  const agesOf = (/** @type {Compared} */ of, /** @type {string} */ name) => of.gateways.flatMap(({ status }) => status?.audits ?? [])
+    .filter((audit) => audit.region === name).map((audit) => audit.age_seconds);
+  return regions.filter((other) => other !== region && other.answers)
+    .map((other) => ({ name: other.name, age: Math.min(...agesOf(region, other.name), ...agesOf(other, region.name)) }))
+    .filter(({ age }) => Number.isFinite(age));
+}
+
 // `system`: of GET /system, `at`: when it came. `before`: the one before that.
 export function modelOf(system, before) {
   const processes = system.processes.map((process) => ({ ...process, at: system.at }));

@@ -2,7 +2,7 @@
 
 import { make, table } from "./dom.js";
 import { bytes, count, duration, list, plural } from "./format.js";
-import { comparisonsOf } from "./judge.js";
+import { comparisonsOf } from "./model.js";
 
 function stateOf({ status, silent, refused, name }, peers) {
   if (refused) return ["error", "warn"];
