@@ -54,7 +54,10 @@ const api::ClusterNode* Redirections::Judge(Instant now, std::uint16_t slot, con
     redirected_[master->name] = {slot, now + kLastsFor};
     return master;
   }
+  // It goes by no map, so a later run of own slots must not make an old change look new.
   own_slots_ = 0;
+  has_read_map_ = false;
+  followed_ = present;
   return nullptr;
 }
 

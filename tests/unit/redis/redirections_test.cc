@@ -39,8 +39,13 @@ TEST_F(RedirectionsTest, AClientThatKeepsToItsMapLearnsOfEachReturn) {
 
 TEST_F(RedirectionsTest, AClientThatHasReadTheMapNeedsNoEarlierCommand) {
   redirections_.OnTold(degraded_);
-  EXPECT_EQ(Moved(500, whole_), "") << "That slot has not moved.";
   EXPECT_EQ(Moved(150, whole_), "third");
+}
+
+TEST_F(RedirectionsTest, AClientThatHasReadTheMapAndIgnoresItIsLeftAlone) {
+  redirections_.OnTold(degraded_);
+  EXPECT_EQ(Moved(500, degraded_), "");
+  EXPECT_EQ(Moved(150, whole_), "");
 }
 
 TEST_F(RedirectionsTest, OnlyOneSlotIsRedirectedAndOnlyForAWhile) {
