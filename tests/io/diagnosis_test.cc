@@ -89,7 +89,7 @@ TEST_F(DiagnosisTest, BothDirectionsOfACutAreOneFinding) {
   EXPECT_EQ(Headlines(), Texts{"eu-west is 12 s behind us-east."});
   EXPECT_EQ(First().why,
             "The link is down: us-east-gw has no connection to eu-west-gw. 1,204 writes are "
-            "pending in us-east, 3.4 MB. Both serve their clients.");
+            "pending in us-east, 3.4 MB. Both go on serving merged data.");
   EXPECT_EQ(First().runbook, "lag-grows");
 }
 
@@ -156,7 +156,10 @@ TEST_F(DiagnosisTest, WhatANodeSaysOfItselfHasItsRunbook) {
       {R"({"disk_room": "low"})", "The disk of us-east-1 is nearly full.", "a-disk-is-full"},
       {R"({"disk_slow": true})", "The disk of us-east-1 has been slow.", "a-disk-hangs"},
       {R"({"problems": {"disk": "it hangs"}})", "The disk of us-east-1 hangs.", "a-disk-hangs"},
-      {R"({"problems": {"home jobs": "it does not answer"}})", "Commands fail in us-east.", ""},
+      {R"({"problems": {"home jobs": "home jobs is closed: restore it"}})", "Home jobs is closed.",
+       ""},
+      {R"({"problems": {"link": "us-east-1 gets nothing: docs/runbooks/a-node-is-down.md"}})",
+       "us-east-1 gets nothing.", "a-node-is-down"},
       {R"({"damaged_stores": 1})", "us-east-1 has salvaged damaged files.", "a-disk-is-damaged"},
       {R"({"why_cut_off": "others serve"})", "us-east is cut off from the others.", "lag-grows"},
       {R"({"hints": {"rows": 3, "oldest_seconds": 1000, "for": {"us-east-2": {}}}})",
@@ -178,6 +181,11 @@ TEST_F(DiagnosisTest, EachProblemOfTheNodesIsKeptOnceAndInTheirWords) {
   Texts problems;
   for (const Diagnosis& one : Diagnose(system_)) problems.push_back(one.problem);
   EXPECT_EQ(problems, (Texts{"us-east-2: this node is deaf", "one thing", "another", "no room"}));
+}
+
+TEST_F(DiagnosisTest, AReturningRegionIsNamed) {
+  Set("eu-west-gw", R"({"region_state": {"state": "returning"}})");
+  EXPECT_EQ(Headlines(), Texts{"eu-west is catching up."});
 }
 
 TEST_F(DiagnosisTest, TheNodeThatHoldsUpAllLogsIsNamedOnce) {

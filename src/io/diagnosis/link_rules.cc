@@ -182,7 +182,7 @@ std::optional<Diagnosis> OfLink(const SurveyedLink& link, const SurveyedLink& ba
                     link.behind_seconds};
   finding.what += is_late ? BehindText(link) : " gets no heartbeats from " + link.from->name + '.';
   finding.why += is_late ? BacklogText(&link) : "There is no known backlog. ";
-  if (!link.is_heard) finding.why += "Both serve their clients.";
+  if (!link.is_heard) finding.why += "Both go on serving merged data.";
   if (!is_late) finding.regions.push_back(link.from->name);
   return finding;
 }

@@ -31,7 +31,10 @@ class RegionRules {
       return Add(Level::kWarn, 3, process.name + " does not report its status.", refusal);
     OfReadiness(process.name, process.status(), is_gateway);
     OfCertificate(process.name, process.status());
-    if (is_gateway) return OfClocks(process.name, MemberOf(process.status(), "clock"));
+    if (is_gateway) {
+      OfRegionState(MemberOf(process.status(), "region_state"));
+      return OfClocks(process.name, MemberOf(process.status(), "clock"));
+    }
     OfDisk(process.name, process.status());
     OfCopies(process.name, process.status());
     OfRing(process.status());
@@ -138,16 +141,38 @@ class RegionRules {
         AsSentence(ListedText(causes)), "the-audit-found-something");
   }
 
+  // A node says what is wrong, and after a colon either why, or which runbook helps.
+  void OfProblem(const std::string& words) {
+    static constexpr std::string_view kRunbooks = "docs/runbooks/";
+    const std::size_t colon = std::min(words.find(": "), words.size());
+    const std::string rest = words.substr(std::min(colon + 2, words.size()));
+    const bool is_runbook = rest.starts_with(kRunbooks);
+    Add(Level::kBad, 2, AsSentence(words.substr(0, colon)),
+        is_runbook || rest.empty() ? "A node of " + region_.name + " reports this."
+                                   : AsSentence(rest),
+        "", words);
+    if (is_runbook)
+      found_.back().runbook = rest.substr(kRunbooks.size(), rest.rfind('.') - kRunbooks.size());
+  }
+
+  void OfRegionState(const nlohmann::json& state) {
+    if (MemberOf(state, "state") != "returning") return;
+    Add(Level::kWarn, 2, region_.name + " is catching up.",
+        "It was down or has lost its disks, and invites no clients until it has what the others "
+        "hold.",
+        "a-region-returns");
+  }
+
   void OfRing(const nlohmann::json& status) {
     const nlohmann::json& problems = ObjectIn(status, "problems");
     for (const auto& problem : problems.items()) {
       if (problem.key() == "disk" || problem.key() == "space") continue;
-      const std::string words = WordsIn(problems, problem.key());
-      Add(Level::kBad, 2, "Commands fail in " + region_.name + '.', AsSentence(words), "", words);
+      OfProblem(WordsIn(problems, problem.key()));
     }
-    if (const std::string why = WordsIn(status, "why_cut_off"); !why.empty())
-      Add(Level::kBad, 1, region_.name + " is cut off from the others.", AsSentence(why),
-          "lag-grows");
+    if (const std::string why = WordsIn(status, "why_cut_off"); !why.empty()) {
+      Add(Level::kBad, 1, region_.name + " is cut off from the others.",
+          "Its nodes say: " + why + '.', "lag-grows");
+    }
     const std::string stage = WordsIn(status, "stage");
     if (stage.empty() || stage == "stable" || MemberOf(status, "member") != true) return;
     Add(Level::kNote, 4, "The ring of " + region_.name + " is changing.",

@@ -124,7 +124,8 @@ Result<std::optional<Path>> ParsePath(ByteView text) {
   }
   Result<Bytes> key = PercentDecode(text);
   if (!key) return key.failure();
-  if (key->empty()) return Bad("the key is empty: name it after /kv/, /ring/ or /conflicts/");
+  if (key->empty())
+    return Bad("the key is empty: name it after /kv/, /ring/, /conflicts/ or /home/");
   path.key = std::move(*key);
   return std::optional<Path>(std::move(path));
 }
