@@ -116,6 +116,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"trust-hearing", sim::Plant::kTrustHearing},
     {"trust-links", sim::Plant::kTrustLinks},
     {"keep-future", sim::Plant::kKeepFuture},
+    {"expect-fast-links", sim::Plant::kExpectFastLinks},
     {"need-no-dots", sim::Plant::kNeedNoDots},
     {"need-no-entries", sim::Plant::kNeedNoEntries},
     {"fresh-standbys", sim::Plant::kFreshStandbys},

@@ -65,6 +65,20 @@ TEST(PlantedBugsInOutagesTest, WritesThatFailUntoldAtALevelAreFound) {
   EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `each_quorum`", true));
 }
 
+TEST(PlantedBugsInOutagesTest, ABrokenLinkThatIsNotToldIsFound) {
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `all`", true));
+}
+
+TEST(PlantedBugsInOutagesTest, RequestsThatGiveUpOnASlowLossyLinkAreFound) {
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    const RunReport report = RunSeed(seed, {.plant = Plant::kExpectFastLinks});
+    if (report.drawn.find("lossy links") == std::string::npos) continue;
+    EXPECT_THAT(report.violations, testing::Contains(testing::StartsWith("stopped: ")));
+    return;
+  }
+  FAIL() << "No seed has drawn lossy links.";
+}
+
 TEST(PlantedBugsInOutagesTest, TimestampsThatStayAheadAreFound) {
   EXPECT_TRUE(IsFoundInOutages(Plant::kKeepFuture, "clock: "));
 }

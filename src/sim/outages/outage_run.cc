@@ -34,7 +34,8 @@ ClusterOptions DrawClusterForOutages(Random& random, Plant plant) {
 }
 
 bool IsOfLinks(Plant plant) {
-  return plant == Plant::kTrustLinks || plant == Plant::kKeepFuture;
+  return plant == Plant::kTrustLinks || plant == Plant::kKeepFuture ||
+         plant == Plant::kExpectFastLinks;
 }
 
 std::string DescribeForOutages(const topology::Topology& topology) {

@@ -351,6 +351,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
     options.failure_detector.cut_off_after = std::chrono::hours(1);
   if (options_.plant == Plant::kKeepFuture)
     options.coordinator.clock_drift_max = std::chrono::hours(1000);
+  if (options_.plant == Plant::kExpectFastLinks)
+    options.timeout_default = std::chrono::milliseconds(200);
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
   options.key_index = options_.key_index;

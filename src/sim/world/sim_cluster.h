@@ -101,12 +101,13 @@ enum class Plant {
   kTearEntries,         // standbys are sent entries without their last row (failover_run.h)
   kSharePops,           // pops share their request, and so their receipt, with other connections
   // These are bugs of health (planted_health.h).
-  kHideHealth,     // nodes do not tell their peers what ails them
-  kHideProblems,   // nodes do not tell the operator
-  kUnfitStandbys,  // a home takes all its standbys for low on space
-  kTrustHearing,   // a node never doubts that its own links work both ways
-  kTrustLinks,     // gateways say that they hear each other, whether they do or not
-  kKeepFuture,     // a node's timestamps stay ahead after its clock was set right
+  kHideHealth,       // nodes do not tell their peers what ails them
+  kHideProblems,     // nodes do not tell the operator
+  kUnfitStandbys,    // a home takes all its standbys for low on space
+  kTrustHearing,     // a node never doubts that its own links work both ways
+  kTrustLinks,       // gateways say that they hear each other, whether they do or not
+  kKeepFuture,       // a node's timestamps stay ahead after its clock was set right
+  kExpectFastLinks,  // a request waits for other regions only as long as a good link takes
   // These are bugs of nearest reads (planted_reads.h).
   kNeedNoDots,     // a sequencer tells that any copy shows a write
   kNeedNoEntries,  // a home tells that any standby shows a write
