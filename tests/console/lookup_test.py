@@ -20,8 +20,8 @@ def main():
         placements=["queues: {id: 2, replicas: {eu-west: 1}, home: eu-west}"],
         other_namespaces=["jobs: {id: 9, placement: queues, database: 1}"])
     [near], [far] = nodes_of(processes, "us-east"), nodes_of(processes, "eu-west")
-    with temporary_sandbox(Path(sys.argv[1]), text, "--wan-delay-ms", "5", "--wan-port", str(base + 90),
-                           command_seconds=60) as box:
+    with temporary_sandbox(Path(sys.argv[1]), text, "--wan-delay-ms", "5",
+                           "--wan-port", str(base + 90), command_seconds=60) as box:
         environment = {**box.environment, "MERIDIAN": str(box.binaries / "meridian"),
                        "NEAR_HTTP": str(near.http_port), "NEAR_REDIS": str(near.redis_port),
                        "FAR_HTTP": str(far.http_port)}

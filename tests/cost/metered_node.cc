@@ -155,6 +155,7 @@ class MeteredNode::Parts {
     conversation.reset();
     conversation = std::make_unique<redis::Conversation>(around_, client, redis::RespLimits{});
   }
+  void SetSentinelPort(bool is_sentinel) { around_.is_sentinel = is_sentinel; }
 
   // The clock moves only if the answers need it to, so that background work is not counted.
   std::vector<Bytes> Answer(const std::vector<std::shared_ptr<api::Exchange>>& commands) {
@@ -238,6 +239,7 @@ void MeteredNode::Reconnect() {
 
 Bytes MeteredNode::Redis(const std::string& pipeline) {
   redis::Conversation& conversation = *parts_->conversation;
+  parts_->SetSentinelPort(pipeline.starts_with("SENTINEL"));
   conversation.Receive(parts_->now, RespOf(pipeline));
   Bytes replies = conversation.TakeReplies();
   for (auto requests = conversation.TakeRequests(); !requests.empty();

@@ -177,7 +177,8 @@ TEST_F(DiagnosisTest, WhatANodeSaysOfItselfHasItsRunbook) {
 TEST_F(DiagnosisTest, EachProblemOfTheNodesIsKeptOnceAndInTheirWords) {
   Set("us-east-1", R"({"problems": {"a": "one thing", "space": "no room"}})");
   Set("us-east-2",
-      R"({"problems": {"a": "one thing", "b": "another"}, "serves": false, "why_not": "this node is deaf"})");
+      R"({"problems": {"a": "one thing", "b": "another"},
+          "serves": false, "why_not": "this node is deaf"})");
   Texts problems;
   for (const Diagnosis& one : Diagnose(system_)) problems.push_back(one.problem);
   EXPECT_EQ(problems, (Texts{"us-east-2: this node is deaf", "one thing", "another", "no room"}));

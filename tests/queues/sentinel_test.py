@@ -81,6 +81,8 @@ class SentinelTest(HomeCase):
         self.jobs = 0
         self.libraries = {name: self.launch(name, sentinels) for name in LIBRARIES}
         self.assertEqual(self.work(), {"us-east-1"})
+        first = self.sentinel("us-east-1")
+        eventually(lambda: len(first.text("SENTINEL REPLICAS mymaster")) == 2)
         reader = subprocess.run(["node", FOLDER / "replica_ioredis.mjs", "7141"], timeout=90,
                                 check=True, capture_output=True, text=True)
         self.assertIn(reader.stdout, ("us-east-2 1\n", "us-east-3 1\n"))

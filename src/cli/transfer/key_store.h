@@ -13,7 +13,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "io/redis/reply_reader.h"
+#include "io/resp/reply_reader.h"
 
 namespace meridian::cli {
 

@@ -9,7 +9,7 @@
 #include "api/perhaps_done.h"
 #include "io/http/answer_bodies.h"
 #include "io/http/http_answers.h"
-#include "io/redis/reply_reader.h"
+#include "io/resp/reply_reader.h"
 
 namespace meridian::io {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "base/result.h"
 #include "io/redis/redis_url.h"
-#include "io/redis/reply_reader.h"
+#include "io/resp/reply_reader.h"
 
 namespace meridian::io::redis {
 

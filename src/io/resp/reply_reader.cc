@@ -1,4 +1,4 @@
-#include "io/redis/reply_reader.h"
+#include "io/resp/reply_reader.h"
 
 #include <hiredis/hiredis.h>
 
