@@ -21,6 +21,11 @@ TEST(OutageSwarmTest, SeedsOfLinksKeepThePromises) {
   }
 }
 
+TEST(OutageSwarmTest, APlainWriteWithOneTryAvoidsAPrimaryThatCannotBeReached) {
+  for (const std::uint64_t seed : {27'080'139U, 27'080'798U})
+    EXPECT_THAT(RunSeed(seed, {.links = true}).violations, testing::IsEmpty()) << seed;
+}
+
 TEST(OutageSwarmTest, AReadThatIsUnderWayWhenItsDiskRunsOutIsAnswered) {
   EXPECT_THAT(RunSeed(2063, {.outages = true}).violations, testing::IsEmpty());
 }

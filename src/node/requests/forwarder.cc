@@ -127,6 +127,8 @@ std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request)
       return liveness_.HealthOf(node).FitnessFor(LeastRoomFor(request.command));
     });
   }
+  std::ranges::stable_partition(healthy.primaries,
+                                [&](NodeId node) { return !choice_.IsUnreachable(node); });
   if (api::OnKeyOf(request.command).options.sloppy) {
     std::ranges::move(healthy.fallbacks, std::back_inserter(healthy.primaries));
   }
@@ -427,10 +429,11 @@ void Forwarder::FollowView(Moment now) {
   for (const std::uint64_t id : refused) Try(now, requests_.find(id));
 }
 
-// No command goes to an unreachable peer, so only a probe finds that its link is back.
+// A peer that speaks while it owes an answer is probed. No command goes to an unreachable one, so
+// only this finds that its link is back.
 void Forwarder::Heard(Moment now, NodeId peer) {
   choice_.Heard(now.monotonic, peer);
-  if (!choice_.IsUnreachable(peer) || !choice_.TakeProbeOfLink(now.monotonic, peer)) return;
+  if (!choice_.TakeProbeOfLink(now.monotonic, peer)) return;
   const ProcessId process = ring_.Process(peer);
   AskForClock(now, 0, process, peers_[process].incarnation,
               now.monotonic + SequencerChoice::kSilent);
@@ -442,6 +445,8 @@ void Forwarder::Tick(Moment now) {
     const auto at = requests_.find(id);
     if (at == requests_.end()) continue;
     Request& request = at->second;
+    if (now.monotonic >= request.ends && !request.route && request.at != ProcessId{})
+      choice_.Asked(now.monotonic, {request.at.number});
     if (now.monotonic < request.ends) {
       if (now.monotonic >= request.look_at) LookAtSilence(now, at);
     } else if (request.answer && !request.is_bound_at(now.monotonic)) {
