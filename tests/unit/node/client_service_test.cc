@@ -191,7 +191,8 @@ TEST_F(ClientServiceTest, WhenEveryPrimaryIsSilentAFallbackStandsIn) {
   EXPECT_EQ(node->hint_count(), 1U);
   MakeDurable(At(4080ms));
   EXPECT_FALSE(Answer()) << "one copy, its own";
-  Receive(At(4100ms), sent[0].first, local::ReplicateAck{{sent[0].second.id}});
+  // The peer owes an answer, so the same turn probes it. That probe stays unanswered here.
+  NodeFixture::Receive(At(4100ms), sent[0].first, local::ReplicateAck{{sent[0].second.id}});
   EXPECT_EQ(StatusOf(Answer()), api::Status::kOk);
 }
 
