@@ -294,6 +294,31 @@ TEST(StandbysTest, ANodeWaitsAWhileForItsFellowsAnswerBeforeItDoubts) {
   h.AwaitWhole();
 }
 
+TEST(StandbysTest, ANodeThatRestartsAfterItsDoubtStillTellsASlowFellow) {
+  StandbySchedule h;
+  const homelog::CopyId before = h.StateOf(2).id;
+  const ProcessId writer = std::min(h.Replica(2, 0), h.Replica(2, 1));
+  const ProcessId fellow = std::max(h.Replica(2, 0), h.Replica(2, 1));
+  bool is_slow = true;
+  h.s.cluster().network().SetRewrite([&](const Message& message) {
+    const auto call = UnpackIf<local::SuspicionCall>(message.body);
+    if (!is_slow || !call || message.to != fellow || !call->doubt) return message.body;
+    return local::Pack(local::SuspicionCall{.is_answer = true});
+  });
+  for (const ProcessId node : {writer, fellow}) h.s.Crash(node);
+  for (const ProcessId node : {writer, fellow}) h.s.LoseDisk(node);
+  for (const ProcessId node : {writer, fellow}) h.s.Restart(node);
+  h.AwaitThat([&] { return h.StateOf(2, 2).id != before; });
+  h.s.RunFor(seconds(5));
+  const homelog::CopyId renewed = h.StateOf(2, 2).id;
+  h.s.Crash(writer);
+  is_slow = false;
+  h.s.Restart(writer);
+  h.s.RunFor(seconds(10));
+  h.AwaitWhole();
+  EXPECT_EQ(h.StateOf(2, 2).id, renewed);
+}
+
 TEST(StandbysTest, AFailoverWithinARegionCausesNoElection) {
   StandbySchedule h(Survives::kRegion, 2);
   h.CountFrom(h.In(3));

@@ -22,6 +22,11 @@ bool IsHiddenIn(const crdt::Row& row, crdt::Dot doubt) {
          !types::ShownValueIn(crdt::Policy::kLww, row, 0);
 }
 
+// The row of the meta column that holds this node's answer to a fellow.
+Bytes KeyOfAnswer(PlacementId home, NodeId fellow) {
+  return "doubted_for" + std::to_string(home.value) + "/" + std::to_string(fellow.value);
+}
+
 }  // namespace
 
 void DiskSuspicion::Begin(bool is_suspect) {
@@ -59,6 +64,7 @@ void DiskSuspicion::OnCall(ProcessId from, const local::SuspicionCall& call) {
     call.is_sound ? void(inquiry.sound.insert(node)) : void(inquiry.fellows.try_emplace(node, 0));
     return;
   }
+  if (!inquiry.doubt && RepeatAnswer(from, call)) return;
   if (is_suspect_ && !inquiry.doubt &&
       std::exchange(inquiry.fellows[node], call.nonce) != call.nonce) {
     inquiry.answers.erase(node);
@@ -68,6 +74,17 @@ void DiskSuspicion::OnCall(ProcessId from, const local::SuspicionCall& call) {
   const bool is_sound = !is_fellow || (inquiry.doubt && !inquiry.has_written);
   turn_.Send(from, Pack(local::SuspicionCall{call.nonce, true, is_sound, call.home,
                                              Abstains(call.home), inquiry.doubt}));
+}
+
+bool DiskSuspicion::RepeatAnswer(ProcessId to, const local::SuspicionCall& call) {
+  if (is_suspect_) return false;
+  turn_.prefetches().AllowBlocking();
+  std::optional<Bytes> stored =
+      OrStop(turn_.Get(Column::kMeta, KeyOfAnswer(call.home, {to.number})));
+  const auto answer = stored ? UnpackIf<local::SuspicionCall>(*stored) : std::nullopt;
+  if (!answer || answer->nonce != call.nonce) return false;
+  turn_.Send(to, std::move(*stored));
+  return true;
 }
 
 void DiskSuspicion::Tick(Moment now, bool is_in_doubt) {
@@ -154,6 +171,11 @@ bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
   WriteDoubt(now, home, key, *held, dot);
   inquiry.doubt = dot;
   inquiry.has_written = true;
+  for (const auto& [fellow, nonce] : inquiry.fellows) {
+    turn_.Put(Column::kMeta, KeyOfAnswer(home.id, fellow),
+              Pack(local::SuspicionCall{
+                  .nonce = nonce, .is_answer = true, .home = home.id, .doubt = dot}));
+  }
   return true;
 }
 

@@ -12,6 +12,7 @@
 // One loss needs one doubt. A second could come after the copy was renewed or forced, and end that
 // one too. So a node leaves the writing to a fellow with a lower id, and only waits for its row.
 // The writer first hears its fellows, since they may rest on a doubt of its own earlier start.
+// It stores its answer to each of them with the doubt, since a slow one may ask after a restart.
 
 #pragma once
 
@@ -59,6 +60,8 @@ class DiskSuspicion {
   };
 
   void Store();
+  // Returns whether an earlier start has written a doubt for this asker, who is then told so.
+  bool RepeatAnswer(ProcessId to, const local::SuspicionCall& call);
   // Returns whether that is settled for this home.
   bool Judge(Moment now, const topology::Placement& home);
   bool Holds(crdt::PartitionKey partition, crdt::Dot doubt) const;
