@@ -30,7 +30,9 @@ def _parts(folder: Path, old: Path, new: Path) -> Iterator[tuple[str, list[str |
     yield "python", [suite, new, sys.executable, folder / "runner.py"]
     if (old / CPP_RUNNER).exists():
         yield "cpp", [suite, "--only", "values,types,faults", "--without",
-                      "regions,http,conveniences", new, old / CPP_RUNNER]
+                      "regions,http,conveniences", new,
+                      sys.executable, Path(__file__).with_name("without_merge.py"),
+                      old / CPP_RUNNER]
     for name in ("pages", "etags"):
         if (folder / f"{name}.py").exists():
             yield name, [folder / f"{name}.py", new]
