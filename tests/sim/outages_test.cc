@@ -22,7 +22,7 @@ TEST(OutageSwarmTest, SeedsOfLinksKeepThePromises) {
 }
 
 TEST(OutageSwarmTest, APlainWriteWithOneTryAvoidsAPrimaryThatCannotBeReached) {
-  for (const std::uint64_t seed : {27'080'139U, 27'080'798U})
+  for (const std::uint64_t seed : {27'080'139U, 27'080'798U, 27'091'036U})
     EXPECT_THAT(RunSeed(seed, {.links = true}).violations, testing::IsEmpty()) << seed;
 }
 

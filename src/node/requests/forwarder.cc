@@ -127,8 +127,8 @@ std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request)
       return liveness_.HealthOf(node).FitnessFor(LeastRoomFor(request.command));
     });
   }
-  std::ranges::stable_partition(healthy.primaries,
-                                [&](NodeId node) { return !choice_.IsUnreachable(node); });
+  std::ranges::stable_partition(
+      healthy.primaries, [&](NodeId node) { return !choice_.IsSilent(now.monotonic, node); });
   if (api::OnKeyOf(request.command).options.sloppy) {
     std::ranges::move(healthy.fallbacks, std::back_inserter(healthy.primaries));
   }
