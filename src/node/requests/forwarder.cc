@@ -127,8 +127,9 @@ std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request)
       return liveness_.HealthOf(node).FitnessFor(LeastRoomFor(request.command));
     });
   }
-  std::ranges::stable_partition(
-      healthy.primaries, [&](NodeId node) { return !choice_.IsSilent(now.monotonic, node); });
+  const auto answers = [&](NodeId node) { return !choice_.IsSilent(now.monotonic, node); };
+  if (!std::ranges::is_partitioned(healthy.primaries, answers))
+    std::ranges::stable_partition(healthy.primaries, answers);
   if (api::OnKeyOf(request.command).options.sloppy) {
     std::ranges::move(healthy.fallbacks, std::back_inserter(healthy.primaries));
   }
