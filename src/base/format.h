@@ -44,7 +44,7 @@ inline constexpr std::array kFormatReleases{
     FormatRelease{.format = 3, .revision = 8, .protocol = 3},
     FormatRelease{.format = 4, .revision = 2, .protocol = 4},
     FormatRelease{.format = 5, .revision = 1, .protocol = 5},
-    FormatRelease{.format = 6, .revision = 1, .protocol = 6},
+    FormatRelease{.format = 6, .revision = 2, .protocol = 6},
 };
 
 inline constexpr Format kNewestFormat = kFormatReleases.back().format;

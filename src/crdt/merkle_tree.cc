@@ -18,7 +18,7 @@ std::uint64_t PrintUnder(std::uint64_t row_hash, const Version& version) {
       version.value ? HashOf(*version.value) : 0U,
       version.lineage.era.packed,
       version.lineage.deadline_ms,
-      (version.is_header ? 1U : 0U) | (version.lineage.ends_with_era ? 2U : 0U)};
+      (version.is_header ? 1U : 0U) | (version.lineage.began_ms << 1U)};
   // A version that format 2 could have written keeps the print that it has there.
   const std::size_t size = version.lineage == Lineage{} && !version.is_header ? 6 * 8 : 9 * 8;
   // Numbers byte by byte, so that every machine hashes the same.

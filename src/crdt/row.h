@@ -36,9 +36,9 @@ namespace meridian::crdt {
 struct Lineage {
   Stamp era{};
   std::uint64_t deadline_ms = 0;  // It is 0 if there was none.
-  // This cell has added to a key whose writer knew of no TTL. So it ends with the key's era, even
-  // if it was written after the deadline.
-  bool ends_with_era = false;
+  // This cell has added to a key that had existed since then, without a TTL that its writer knew.
+  // So it ends with a TTL that ran out in between. It is 0 for all other versions.
+  std::uint64_t began_ms = 0;
 
   friend bool operator==(const Lineage&, const Lineage&) = default;
 };
@@ -121,17 +121,18 @@ void Row::save(Archive& archive) const {
     const auto at = std::ranges::lower_bound(entries, version.dot.actor, {}, &Dot::actor);
     MERIDIAN_CHECK(at != entries.end() && at->actor == version.dot.actor &&
                    at->sequence >= version.dot.sequence);
-    const auto [era, deadline_ms, ends_with_era] = version.lineage;
+    const auto [era, deadline_ms, began_ms] = version.lineage;
     const auto flags =
         static_cast<std::uint8_t>((version.value ? 1U : 0U) | (version.expires_ms != 0 ? 2U : 0U) |
                                   (era.packed != 0 ? 4U : 0U) | (deadline_ms != 0 ? 8U : 0U) |
-                                  (version.is_header ? 16U : 0U) | (ends_with_era ? 32U : 0U));
+                                  (version.is_header ? 16U : 0U) | (began_ms != 0 ? 32U : 0U));
     archive(static_cast<std::uint64_t>(at - entries.begin()), at->sequence - version.dot.sequence,
             version.stamp, flags);
     if (version.value) archive(*version.value);
     if (version.expires_ms != 0) archive(version.expires_ms);
     if (era.packed != 0) archive(version.stamp.packed - era.packed);
     if (deadline_ms != 0) archive(deadline_ms);
+    if (began_ms != 0) archive((version.stamp.packed >> 16U) - began_ms);
   }
 }
 
@@ -166,8 +167,12 @@ void Row::load(Archive& archive) {
       archive(version.lineage.deadline_ms);
       codec::Require(version.lineage.deadline_ms != 0, "no deadline takes no flag");
     }
+    if ((flags & 32U) != 0) {
+      archive(distance);
+      version.lineage.began_ms = (version.stamp.packed >> 16U) - distance;
+      codec::Require(version.lineage.began_ms != 0, "no beginning takes no flag");
+    }
     version.is_header = (flags & 16U) != 0;
-    version.lineage.ends_with_era = (flags & 32U) != 0;
     codec::Require(version.value || !version.is_header, "header without a value");
     codec::Require(versions.empty() || versions.back().dot < version.dot, "versions out of order");
     versions.push_back(std::move(version));

@@ -5,6 +5,8 @@
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
 #include "sim/world/sim_programs.h"
+#include "types/key_view.h"
+#include "types/summary.h"
 
 namespace meridian::sim {
 namespace {
@@ -21,6 +23,7 @@ Duration DrawMilliseconds(Random& random, std::uint64_t most) {
   return Duration(static_cast<Duration::rep>(random.Below(most * 1000 + 1)));
 }
 
+constexpr ByteView kEnding = "types-ending";
 constexpr ByteView kOfClient = ".client-";
 // Clocks that never step are less apart.
 constexpr Duration kClocksApart = std::chrono::seconds(1);
@@ -127,7 +130,7 @@ void TypeWorkload::DrawWhat(TypeOp& op) {
 
 void TypeWorkload::DrawEnd(TypeOp& op) {
   if (op.kind == TypeOpKind::kDelete) return;
-  op.key.second = "types-ending";
+  op.key.second = kEnding;
   if (!random_.OneIn(3) || !ended_.insert(op.of).second) return;
   op.kind = TypeOpKind::kDelete;
   op.element.clear();
@@ -182,11 +185,36 @@ bool TypeWorkload::MayBePassedOn(ProcessId node, const KeyName& key) const {
          replica.log().IsIncomplete(partition) || cluster_.WasReplaced(node);
 }
 
+void TypeWorkload::NoteUnheardTtl(TypeOp& op) const {
+  if (op.kind != TypeOpKind::kIncrement || !ended_.contains(op.of) || op.key.second != kEnding)
+    return;
+  const topology::Namespace& space = *cluster_.topology().FindNamespace(space_);
+  const Bytes start = crdt::StorageKey({space.placement, space.id, op.key.second, {}});
+  for (const ProcessId node : cluster_.nodes()) {
+    if (node.region != op.region || !cluster_.IsUp(node)) continue;
+    const WallTime now = cluster_.at(node).Now().wall;
+    types::KeyView view(space.policy, EpochMilliseconds(now));
+    OrStop(
+        cluster_.at(node).disk().Scan(Column::kData, start, start + '\xff', [&](const Entry& one) {
+          const ByteView element = crdt::ElementOf(one.key);
+          if (!view.Add(element, OrStop(crdt::DecodeRow(one.value)))) return true;
+          if (crdt::KindOf(element) != op.of || !view.HeaderOf(op.of).timers.empty()) return true;
+          for (const types::Content& content : view.contents()) {
+            const WallTime began =
+                types::Bounds::Of(content.stamp, content.lineage).lowest_stamp.wall();
+            op.unheard_since = std::min(op.unheard_since, cluster_.now() - (now - began));
+          }
+          return true;
+        }));
+  }
+}
+
 void TypeWorkload::Deliver(const Try& attempt, ProcessId node, SimCluster::Answered answered) {
   if (random_.Chance(loss_)) return;
   cluster_.queue().After(DrawMilliseconds(random_, 1), [this, attempt, node, answered] {
     TypeOp& op = history_[attempt.op];
     op.may_repeat |= MayBePassedOn(node, op.key);
+    NoteUnheardTtl(op);
     cluster_.Ask(node, attempt.command, answered);
   });
 }
@@ -264,6 +292,7 @@ void TypeWorkload::Finish(const Try& attempt) {
   ++tries_[attempt.op];  // whatever still comes is too late
   TypeOp& op = history_[attempt.op];
   op.ended = cluster_.queue().now();
+  NoteUnheardTtl(op);
   if (op.contributor.find(kOfClient) != Bytes::npos && op.may_be_done()) {
     clients_[attempt.client].contributions[{op.key, op.element}] = {op.nth, op.total,
                                                                     op.contributor};

@@ -64,6 +64,7 @@ class TypeWorkload {
   api::RequestOptions DrawOptions();
   std::size_t ReplicasIn(RegionId region) const;
   bool MayBePassedOn(ProcessId node, const KeyName& key) const;
+  void NoteUnheardTtl(TypeOp& op) const;
   void Send(Try attempt);
   // Nobody waits for the answer.
   void SendOnceMore(Try attempt);

@@ -29,8 +29,7 @@ class FieldTimers {
 
   // Returns the deadline of a cell's version or of a fold's sum, or crdt::kNoDeadline.
   std::uint64_t DeadlineOf(crdt::Stamp stamp, crdt::Lineage lineage) const {
-    return empty() ? crdt::kNoDeadline
-                   : header_.DeadlineOf(stamp, {era_, 0, lineage.ends_with_era});
+    return empty() ? crdt::kNoDeadline : header_.DeadlineOf(stamp, {era_, 0, lineage.began_ms});
   }
   // Whether any increments may have expired.
   bool HasAnyPassed(std::uint64_t now_ms) const;

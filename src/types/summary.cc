@@ -31,7 +31,9 @@ DeadlineRange CarriedWithin(const crdt::Header& header, const Bounds& bounds) {
 
 Bounds Bounds::Of(crdt::Stamp stamp, crdt::Lineage lineage) {
   const std::uint64_t carried_ms = crdt::OrNoDeadline(lineage.deadline_ms);
-  return {lineage.era, lineage.era, stamp, stamp, carried_ms, carried_ms};
+  const crdt::Stamp began{lineage.began_ms << 16};
+  const crdt::Stamp lowest = lineage.began_ms == 0 ? stamp : std::min(stamp, began);
+  return {lineage.era, lineage.era, lowest, stamp, carried_ms, carried_ms};
 }
 
 void Bounds::Merge(const Bounds& other) {

@@ -17,7 +17,8 @@
 
 namespace meridian::types {
 
-// The range of the eras, stamps and carried deadlines of some versions.
+// The range of the eras, stamps and carried deadlines of some versions. The stamps include the
+// beginnings that cells carry.
 struct Bounds {
   static Bounds Of(crdt::Stamp stamp, crdt::Lineage lineage);
   void Merge(const Bounds& other);

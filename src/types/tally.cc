@@ -17,15 +17,6 @@ bool IsStored(const crdt::Row& row) {
   return !row.context.empty() || !row.versions.empty();
 }
 
-// Bounds do not tell whether a cell that no timer reaches ends with its era.
-bool MayEndWithEra(const VersionGroup& group, const crdt::Header& header) {
-  const crdt::Stamp era = group.bounds.front().lowest_era;
-  return header.EndOfEra(era) != crdt::kNoDeadline ||
-         std::ranges::any_of(header.timers, [&](const crdt::Timer& timer) {
-           return timer.era >= era && timer.deadline_ms != crdt::kNoDeadline;
-         });
-}
-
 void NoteOwnExpiry(Summary& summary, std::uint64_t expiry_ms) {
   if (expiry_ms > summary.as_of_ms) {
     summary.next_own_expiry_ms = std::min(summary.next_own_expiry_ms, expiry_ms);
@@ -297,10 +288,6 @@ bool Tally::SetHeader(const crdt::Row& life, const crdt::SeenVector& seen) {
   if (expired.latest_ms > summary_.as_of_ms) return false;
   summary_.last_expiry_ms = std::max(summary_.last_expiry_ms, expired.latest_ms);
   if (visible.IsEmpty()) return true;
-  if (summary_.has_cells && visible.latest_ms == crdt::kNoDeadline &&
-      MayEndWithEra(summary_.visible, view_.HeaderOf(kind_))) {
-    return false;
-  }
   if (visible.latest_ms <= summary_.as_of_ms) {
     ExpireAll(visible.latest_ms);
     return true;

@@ -82,6 +82,12 @@ crdt::Lineage WriteRules::Inherit(const Extent& extent, crdt::Stamp stamp, Write
   return {era, crdt::OrZero(header().DeadlineOf(stamp, {era}))};
 }
 
+std::uint64_t WriteRules::BeginningOf(const Extent& extent, crdt::Lineage lineage) const {
+  if (!extent.exists || lineage.deadline_ms != 0 || timers_.HasAnyPassed(view_.now_ms())) return 0;
+  lineage.began_ms = EpochMilliseconds(extent.lowest_stamp.wall());
+  return header().LateDeadlineOf(lineage) == crdt::kNoDeadline ? lineage.began_ms : 0;
+}
+
 Bytes WriteRules::OwnCellOf(Bytes element,
                             const std::function<const crdt::Row&(const Bytes&)>& find) const {
   const crdt::Row& first_row = find(element);

@@ -46,16 +46,10 @@ class WriteRules {
     return std::max(header().Latest(), extent.latest);
   }
   crdt::Lineage Inherit(const Extent& extent, crdt::Stamp stamp, Writer writer) const;
-  // Whether an increment with this lineage must end with a TTL of which its writer has not heard.
-  // Its reply is not 1, so its client sets no TTL itself. This needs Capability::kCommutingUpdates.
-  // Keys that plain writes have created share the era of the last delete, if there was one. A TTL
-  // of such an era may belong to a key that had ended before this one began.
-  bool EndsWithEra(const Extent& extent, crdt::Lineage lineage) const {
-    const bool has_own_era = lineage.era != crdt::Stamp{} && lineage.era != header().deleted_at;
-    return extent.exists && has_own_era && lineage.deadline_ms == 0 &&
-           header().EndOfEra(lineage.era) == crdt::kNoDeadline &&
-           !timers_.HasAnyPassed(view_.now_ms());
-  }
+  // Returns the `began_ms` of an increment, with which it ends by a TTL that its writer has not
+  // heard of. Its reply is not 1, so its client sets no TTL itself. This needs
+  // Capability::kCommutingUpdates.
+  std::uint64_t BeginningOf(const Extent& extent, crdt::Lineage lineage) const;
 
   // Returns the row in which an owner counts. `element` is its first; an expired one is kept for as
   // long as possible, because another region may have lengthened the TTL in time.

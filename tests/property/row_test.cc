@@ -39,7 +39,7 @@ Version VersionOf(const Dot& dot) {
   const std::uint64_t number = dot.actor.region().value * 7U + dot.sequence * 3U;
   Version version{dot, {number % 3}, std::nullopt, number % 5 == 0 ? number : 0};
   if (number % 4 != 0) version.value = "value " + std::to_string(number);
-  version.lineage.ends_with_era = number % 7 == 3;
+  version.lineage.began_ms = number % 7 == 3 ? number : 0;
   return version;
 }
 

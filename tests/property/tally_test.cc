@@ -24,10 +24,10 @@ crdt::Lineage DrawLineage(Random& random) {
           random.OneIn(2) ? 0 : random.Between(2, 20)};
 }
 
-// Half of the cells that carry no deadline end with their era.
+// Half of the cells that carry no deadline say when their key began.
 crdt::Lineage DrawCellLineage(Random& random) {
   crdt::Lineage lineage = DrawLineage(random);
-  lineage.ends_with_era = lineage.deadline_ms == 0 && random.OneIn(2);
+  if (lineage.deadline_ms == 0 && random.OneIn(2)) lineage.began_ms = random.Between(1, 12);
   return lineage;
 }
 

@@ -153,6 +153,24 @@ TEST_P(CommutingUpdatesTest, APlainCounterThatBeganAfterAnUnheardTtlKeepsItsIncr
   }
 }
 
+// Each round is a window of a limiter. Its count is created in either region, and all have one era.
+TEST_P(CommutingUpdatesTest, APlainCountEndsWithATtlThatItsRegionHeardOfLate) {
+  const api::OnKey counter = RedisRegions::On(crdt::CounterElement());
+  for (const int creator : {1, 2, 2, 1}) {
+    regions_.Ask(creator, api::Increment{counter, 1});
+    regions_.Sync();
+    regions_.Isolate();
+    regions_.Ask(1, api::Expire{RedisRegions::On(), 2000, {}, api::Kind::kCounter});
+    regions_.s.RunFor(seconds(3));
+    for (int i = 0; i < 2; ++i) regions_.Ask(2, api::Increment{counter, 1});
+    EXPECT_EQ(regions_.Say(2, "INCR k"), "4");
+    regions_.Sync();
+    ExpectEverywhere("EXISTS k", "0");
+  }
+  regions_.s.RunFor(seconds(120));
+  EXPECT_EQ(LiveVersions(), 0U);
+}
+
 TEST_P(CommutingUpdatesTest, ACountEndsAlthoughItsTimerWasDroppedForLaterOnes) {
   regions_.Say(1, "INCR k");
   regions_.Sync();
@@ -195,7 +213,7 @@ TEST(CommutingUpdatesFormatTest, NothingNewIsStoredBeforeFormat6) {
   const auto rows = regions.RowsAt(RedisRegions::NodeOf(1));
   EXPECT_EQ(rows.size(), 2U);
   for (const auto& [element, row] : rows)
-    EXPECT_FALSE(crdt::HasTimers(row) || row.versions.at(0).lineage.ends_with_era);
+    EXPECT_FALSE(crdt::HasTimers(row) || row.versions.at(0).lineage.began_ms != 0);
   EXPECT_EQ(regions.RowsAt(RedisRegions::NodeOf(1), "z").begin()->second.versions.at(0).value, "5");
 }
 

@@ -55,14 +55,15 @@ std::uint64_t Header::DeadlineOf(Stamp stamp, Lineage lineage) const {
     deadline_ms = is_replaced ? std::max(deadline_ms, timer.deadline_ms) : timer.deadline_ms;
     is_replaced = true;
   }
-  const bool is_late = lineage.ends_with_era && !is_replaced && deadline_ms == kNoDeadline;
-  return is_late ? EndOfEra(lineage.era) : deadline_ms;
+  const bool is_late = lineage.began_ms != 0 && !is_replaced && deadline_ms == kNoDeadline;
+  return is_late ? LateDeadlineOf(lineage) : deadline_ms;
 }
 
-std::uint64_t Header::EndOfEra(Stamp era) const {
-  std::uint64_t last_ms = expired != TimerReach{} && era <= expired.era ? kLongAgo : 0;
+std::uint64_t Header::LateDeadlineOf(Lineage lineage) const {
+  const Stamp began{lineage.began_ms << 16};
+  std::uint64_t last_ms = expired.Has(lineage.era, began) ? kLongAgo : 0;
   for (const Timer& timer : timers) {
-    if (era <= timer.era) last_ms = std::max(last_ms, timer.deadline_ms);
+    if (timer.ReachOf().Has(lineage.era, began)) last_ms = std::max(last_ms, timer.deadline_ms);
   }
   return OrNoDeadline(last_ms);
 }

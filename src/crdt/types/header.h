@@ -65,9 +65,9 @@ struct Header {
   // Returns the deadline of a version that no mark has deleted. The first timer that reaches it in
   // time replaces the deadline that it carries, and further ones only lengthen that.
   std::uint64_t DeadlineOf(Stamp stamp, Lineage lineage) const;
-  // Returns the last deadline that this era or a later one was given, or kNoDeadline. A version
-  // that ends with its era has this if no timer reaches it.
-  std::uint64_t EndOfEra(Stamp era) const;
+  // Returns the last deadline that was given to the key as it was at `lineage.began_ms`, or
+  // kNoDeadline. A cell has this if no timer reaches the cell itself.
+  std::uint64_t LateDeadlineOf(Lineage lineage) const;
   // Returns the deadline before any timer. A version of format 2 takes it from the life.
   std::uint64_t CarriedBy(Stamp stamp, Lineage lineage) const;
   // New versions must be stamped above this.

@@ -40,7 +40,7 @@ void FoldSweep::AddToSum(crdt::Amount amount, crdt::Stamp stamp, crdt::Lineage l
   crdt::Fold& summed = pass_.summed;
   summed.sum = types::AddAmounts(kind(), summed.sum, amount);
   summed.last_ms = std::max(summed.last_ms, EpochMilliseconds(stamp.wall()));
-  if (lineage == crdt::Lineage{}) return;
+  if (lineage.era == crdt::Stamp{} && lineage.deadline_ms == 0) return;
   summed.lineage = {std::max(summed.lineage.era, lineage.era), crdt::OrZero(deadline_ms)};
 }
 

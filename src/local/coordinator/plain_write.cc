@@ -30,7 +30,7 @@ PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& ord
   extent_ = rows.GlanceAt(order.key, kind_, view_);
   const auto* const edit = order.As<CellEdit>();
   if (edit == nullptr) return;
-  may_end_with_era_ = replica.ring().Supports(Capability::kCommutingUpdates);
+  notes_beginning_ = replica.ring().Supports(Capability::kCommutingUpdates);
   if (JoinsIncrements(replica.ring(), order.key.space)) ReadValueBeside(rows, order.key);
   TakeNumber(order);
   if (edit->target != CellEdit::Target::kOwn) return;
@@ -97,7 +97,7 @@ crdt::Stamp PlainWrite::Complete(const crdt::Row& held, PutOrder& order, crdt::S
     next.lineage = order.lineage;
   } else if (const auto* const cell = order.As<CellEdit>()) {
     crdt::Lineage lineage = rules.Inherit(extent_, stamp, types::Writer::kPlain);
-    lineage.ends_with_era = may_end_with_era_ && rules.EndsWithEra(extent_, lineage);
+    if (notes_beginning_) lineage.began_ms = rules.BeginningOf(extent_, lineage);
     next = rules.CellAfter(held, cell->write, stamp, lineage);
   } else if (order.As<KeptEnd>() != nullptr) {
     order.expires_ms = crdt::OrZero(extent_.deadline_ms);

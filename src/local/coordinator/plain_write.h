@@ -40,7 +40,7 @@ class PlainWrite {
   types::KeyView view_;
   types::Extent extent_;
   types::FieldTimers timers_;
-  bool may_end_with_era_ = false;
+  bool notes_beginning_ = false;
 };
 
 }  // namespace meridian::local

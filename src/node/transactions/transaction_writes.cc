@@ -121,8 +121,8 @@ void TransactionWrites::Increment(const Bytes& counter, crdt::Amount by) {
   const Bytes cell = rules.OwnCellOf(counter + crdt::OwnerOf(owner, generation), find);
   const crdt::Stamp stamp = StampFor(cell, rules.FloorOf(extent));
   crdt::Lineage lineage = rules.Inherit(extent, stamp, types::Writer::kSequencer);
-  lineage.ends_with_era =
-      run_.ring.Supports(Capability::kCommutingUpdates) && rules.EndsWithEra(extent, lineage);
+  if (run_.ring.Supports(Capability::kCommutingUpdates))
+    lineage.began_ms = rules.BeginningOf(extent, lineage);
   WriteElement(cell, rules.CellAfter(rows_.Find(cell), {by, {}, false}, stamp, lineage));
 }
 

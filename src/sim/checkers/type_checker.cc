@@ -17,7 +17,9 @@ constexpr Duration kAnsweredWithin = std::chrono::seconds(1);
 // Every delete that may be done was acknowledged before the write began.
 bool IsAfterAll(const TypeOp& write, const std::vector<const TypeOp*>& deletes) {
   return std::ranges::all_of(deletes, [&](const TypeOp* one) {
-    return !one->may_be_done() || (one->fate == Fate::kAcked && one->ended < write.invoked);
+    const bool may_be_late = one->ttl != Duration{} && write.unheard_since < one->ended;
+    return !one->may_be_done() ||
+           (one->fate == Fate::kAcked && one->ended < write.invoked && !may_be_late);
   });
 }
 

@@ -39,6 +39,8 @@ struct TypeOp {
   bool may_repeat = false;  // forwarded or tried again: may have been done more than once
   Instant invoked;
   Instant ended = kNever;
+  // Of an increment: a node of its region showed the key as it was since then, and knew of no TTL.
+  Instant unheard_since = kNever;
   Fate fate = Fate::kOpen;
   std::string message;
 

@@ -21,7 +21,8 @@ TEST(FieldTimersTest, ATimerEndsTheIncrementsBeforeItsDeadline) {
   const FieldTimers timers(TimedField({}, std::nullopt));
   EXPECT_EQ(timers.DeadlineOf(AtMs(99), {}), 100U);
   EXPECT_EQ(timers.DeadlineOf(AtMs(101), {}), crdt::kNoDeadline);
-  EXPECT_EQ(timers.DeadlineOf(AtMs(101), {.ends_with_era = true}), 100U);
+  EXPECT_EQ(timers.DeadlineOf(AtMs(101), {.began_ms = 99}), 100U);
+  EXPECT_EQ(timers.DeadlineOf(AtMs(101), {.began_ms = 100}), crdt::kNoDeadline);
   EXPECT_EQ(timers.TtlMsAt(70), 30U);
   EXPECT_FALSE(timers.HasAnyPassed(99));
   EXPECT_TRUE(timers.HasAnyPassed(100));
