@@ -23,6 +23,7 @@ enum class Capability : std::uint8_t {
   kClosingLostHomes,    // A home that has lost its only disks stays closed.
   kWholeEvictions,      // An eviction ends its key's era, and regions share which keys are used.
   kOneWayCuts,          // A gateway tells its nodes which regions serve without hearing theirs.
+  kEarlyAnswers,  // A standby releases its region's answers as soon as it holds their entries.
 };
 
 // Returns the first format that has the capability.
@@ -35,7 +36,8 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kLoadingOnReturn:
     case Capability::kClosingLostHomes:
     case Capability::kWholeEvictions:
-    case Capability::kOneWayCuts: return 6;
+    case Capability::kOneWayCuts:
+    case Capability::kEarlyAnswers: return 6;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

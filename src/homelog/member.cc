@@ -285,6 +285,9 @@ void Member::FollowRole(Instant now, const StepResult& result) {
     if (!own.is_home) memory.heard_home_at = now;
   }
   if (!own.is_home) return;
+  // Within one reign and term, this node runs every request.
+  if (result.is_new_reign || memory.led != own.promised)
+    uncommitted_ = UncommittedRows(own.last.at.index);
   if (result.resumes) {
     memory.resumed_at = own.last.at;
     memory.listens_until = now + kListensAfterStart;
@@ -381,6 +384,7 @@ void Member::Commit() {
       std::ranges::count_if(held, [&](std::uint64_t last) { return last >= memory_.released; });
   MERIDIAN_CHECK(memory_.released == released || holders >= 2 || voters.may_serve_alone);
   MERIDIAN_CHECK(memory_.released <= memory_.committed);
+  uncommitted_.Forget(memory_.released);
   for (auto& written = memory_.written; !written.empty() && written.front().first <= index;) {
     memory_.leased_at = written.front().second;
     written.pop_front();
@@ -405,7 +409,8 @@ void Member::CountEchoes() {
   }
 }
 
-Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands) const {
+Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands,
+                   bool affects_all) const {
   const State& own = copy.state();
   CheckIsSoleHome(now.monotonic, memory_, own);
   const Position next{own.promised, own.last.at.index + 1};
@@ -414,15 +419,19 @@ Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes co
   // Under `region` every reply waits for an entry that the log lacked when its request began.
   MERIDIAN_CHECK(logged.awaits == next || !memory_.settings.survives_region ||
                  own.last.voters.ids.size() <= 1);
+  if (!logged.entry) return logged;
+  logged.awaits && !affects_all ? uncommitted_.Note(next.index, logged.entry->changes)
+                                : uncommitted_.NoteAll(next.index);
   return logged;
 }
 
-Logged Member::LogNearestRead(const State& own) const {
-  Logged logged;
+// A standby may have answered an entry that seems uncommitted here, so no read goes around one.
+Logged Member::LogRead(Instant now, const State& own, std::uint64_t seen) const {
+  CheckIsSoleHome(now, memory_, own);
+  const Position needed{own.promised, std::min(seen, own.last.at.index)};
   const bool may_be_undone = memory_.settings.survives_region && own.last.voters.ids.size() > 1 &&
-                             FateOf(own.last.at) != Fate::kCommitted;
-  if (may_be_undone) logged.awaits = own.last.at;
-  return logged;
+                             FateOf(needed) != Fate::kCommitted;
+  return {.awaits = may_be_undone ? std::optional(needed) : std::nullopt};
 }
 
 void Member::OnLogged(Instant now, const Logged& logged) {

@@ -22,6 +22,7 @@
 
 #include "base/random.h"
 #include "homelog/step.h"
+#include "homelog/uncommitted_rows.h"
 
 namespace meridian::homelog {
 
@@ -62,9 +63,13 @@ class Member {
   std::vector<Order> Pause();
 
   // Requires a copy for which Memory::RefusalOf has no objection. It writes the changes to it.
-  Logged Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands) const;
-  // The same for a nearest read, which waits only for the entries that it has seen.
-  Logged LogNearestRead(const State& own) const;
+  // With `affects_all`, they change what other rows mean.
+  Logged Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands,
+             bool affects_all = false) const;
+  // The same for a read, which relies on the lease. It waits only for the entries up to `seen`, and
+  // uncommitted() tells which those are.
+  Logged LogRead(Instant now, const State& own, std::uint64_t seen) const;
+  const UncommittedRows& uncommitted() const { return uncommitted_; }
   void OnLogged(Instant now, const Logged& logged);
   Fate FateOf(const Position& awaited) const;
 
@@ -93,6 +98,8 @@ class Member {
   Instant StepDueAtHome(Instant now) const;
 
   Memory memory_;
+  // A read must know of the writes before it in its batch, so each run adds to this.
+  mutable UncommittedRows uncommitted_;
   Random random_;
   std::vector<Message> inbox_;
   std::size_t inbox_bytes_ = 0;

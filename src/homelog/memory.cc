@@ -77,6 +77,18 @@ bool MustGo(const Memory& memory, Instant now, const State& own, CopyId voter) {
   return !settings.Stays(voter.region) && !IsNeeded(memory, now, own, voter);
 }
 
+// An entry of the home's own term is committed once a majority holds it, whether the home knows of
+// that or not. Returns nothing unless the log of this standby ends with such an entry.
+std::optional<std::uint64_t> CommittedAtStandby(const State& own) {
+  if (own.is_home || own.condition != Condition::kComplete || own.last.at.term != own.promised)
+    return std::nullopt;
+  const Voters& voters = own.last.voters;
+  const bool completes_majority = voters.Has(own.id) && voters.IsMajority([&](CopyId id) {
+    return id == own.id || id == own.promised.home;
+  });
+  return completes_majority ? own.last.at.index : own.committed;
+}
+
 Refusal RefusalOfStandby(const Memory& memory, Instant now, const State& own) {
   const Settings& settings = memory.settings;
   const RegionId home = own.promised.home.region;
@@ -128,23 +140,20 @@ std::optional<Term> Memory::HigherTerm(const State& own) const {
   return highest > own.promised ? std::optional(highest) : std::nullopt;
 }
 
-// An entry of the home's own term is committed once a majority holds it, whether the home knows of
-// that or not. If the home wrote it after some moment, no other home had been elected by then.
+// If the home wrote a committed entry after some moment, no other home had been elected by then.
 bool Memory::MayShow(Instant now, const State& own) const {
-  if (own.is_home || own.condition != Condition::kComplete || own.reign != state.reign ||
-      own.last.at.term != own.promised) {
-    return false;
-  }
-  const Voters& voters = own.last.voters;
-  const bool completes_majority = voters.Has(own.id) && voters.IsMajority([&](CopyId id) {
-    return id == own.id || id == own.promised.home;
-  });
-  const std::uint64_t known = completes_majority ? own.last.at.index : own.committed;
-  if (settings.survives_region && known < own.last.at.index) return false;
+  const std::optional<std::uint64_t> known = CommittedAtStandby(own);
+  if (!known || own.reign != state.reign) return false;
+  if (settings.survives_region && *known < own.last.at.index) return false;
   return std::ranges::any_of(ends_of_home, [&](const auto& end) {
     return now - end.first < kStaleAtMost && end.second.term == own.promised &&
-           end.second.index < known;
+           end.second.index < *known;
   });
+}
+
+bool Memory::KnowsCommitted(const Position& at) const {
+  const std::optional<std::uint64_t> known = CommittedAtStandby(state);
+  return known && at.term == state.promised && at.index <= *known;
 }
 
 std::uint64_t Memory::CommittedOf(const State& own) const {

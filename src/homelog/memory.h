@@ -129,6 +129,8 @@ struct Memory {
 
   // Whether a standby in this state may answer a nearest read.
   bool MayShow(Instant now, const State& own) const;
+  // Whether this region, as a standby, knows that the home's entry at this position is committed.
+  bool KnowsCommitted(const Position& at) const;
 
   // The following are about the home, whose state may be later than the remembered one.
   bool Leads(const State& own) const { return own.is_home && own.promised == led; }

@@ -109,9 +109,7 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](local::Notify& m) { broadcasts_.OnNotify(now, from, std::move(m)); },
       [=, this](local::Notified& m) { broadcasts_.OnNotified(from, std::move(m)); },
       [=, this](const local::HomeRequest& m) { clients_.homes().OnRequest(now, from, m); },
-      [=, this](local::HomeAnswer& m) {
-        clients_.homes().requests().OnAnswer(now, from, m.id, std::move(m.answer));
-      },
+      [=, this](local::HomeAnswer& m) { clients_.homes().OnAnswer(now, from, std::move(m)); },
       [=, this](const local::HomeLogMessage& m) { clients_.homes().logs().Receive(now, from, m); },
       [=, this](const local::SuspicionCall& m) {
         clients_.homes().logs().OnSuspicionCall(from, m);

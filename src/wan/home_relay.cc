@@ -37,7 +37,8 @@ void HomeRelay::SendAnswer(Moment now, local::HomeAnswer answer) {
 void HomeRelay::DeliverAnswer(const local::HomeAnswer& answer) {
   const NodeId node{answer.asker.number};
   if (answer.asker != ring_.Process(node) || std::ranges::count(ring_.Nodes(), node) == 0) return;
-  turn_.Send(answer.asker, local::Pack(answer));
+  const NodeId to = answer.hold.empty() ? node : answer.hold.node;
+  if (ring_.HasNode(to)) turn_.Send(ring_.Process(to), local::Pack(answer));
 }
 
 void HomeRelay::SendLog(Moment now, local::HomeLogMessage message) {

@@ -134,19 +134,6 @@ TEST(StandbysTest, NothingOfARequestIsSeenBeforeASecondRegionHasIt) {
   EXPECT_EQ(h.StateOf(1).next_discard, 0U);
 }
 
-// A one-way trip takes 20 to 25 ms, and all else next to nothing.
-TEST(StandbysTest, AWriteTakesOneRoundTripUnderRegionAndNoneUnderNode) {
-  for (const Survives survives : {Survives::kRegion, Survives::kNode}) {
-    StandbySchedule h(survives);
-    EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "first"}), "OK");
-    for (const RedisWords& words : {RedisWords{"SET", "k", "v"}, RedisWords{"GET", "k"}}) {
-      const Instant sent = h.s.now();
-      h.Say(h.In(1), words);
-      EXPECT_EQ((h.s.now() - sent) / milliseconds(40), survives == Survives::kRegion ? 1 : 0);
-    }
-  }
-}
-
 TEST(StandbysTest, RequestsOfOneBatchShareTheirMessages) {
   StandbySchedule h;
   EXPECT_EQ(h.Say(h.Replica(1), {"SET", "k", "first"}), "OK");

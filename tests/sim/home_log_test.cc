@@ -23,8 +23,9 @@ TEST(HomeLogTest, ARegionThatLacksAnAnsweredWriteIsNotElected) {
   ExpectSoundLog("region ABC, cut C, A PUSH, A PUSH, cut A, heal, cut A, wait, wait");
 }
 
-TEST(HomeLogTest, ADeposedHomeWithASlowClockServesNoOldValue) {
-  ExpectSoundLog("region ABC, cut A, skew B, skew C, A READ, BC PUSH, A READ, BC PUSH, A READ");
+TEST(HomeLogTest, OnlyReadsRelyOnTheClockOfADeposedHome) {
+  ExpectSoundLog(
+      "region ABC, cut A, skew B, skew C, A PROBE, BC PUSH, A PROBE, A PUSH, BC PUSH, A PROBE");
 }
 
 TEST(HomeLogTest, AnElectionWaitsForTheLease) {
@@ -36,6 +37,23 @@ std::size_t SeedsThatBreak(const std::string& schedule) {
   for (std::uint64_t seed = 1; seed <= 12; ++seed)
     broken += RunLogSchedule(seed, schedule).violations.empty() ? 0U : 1U;
   return broken;
+}
+
+TEST(HomeLogTest, ALeaseThatOutlastsTheElectionIsFound) {
+  const std::string steps = "cut A, wait, BC PUSH, BC PUSH, A READ";
+  ExpectSoundLog("region ABC, " + steps);
+  EXPECT_GT(SeedsThatBreak("region ABC, stretch A, " + steps), 0U);
+}
+
+TEST(HomeLogTest, AReadThatPassesAnUncommittedWriteIsFound) {
+  ExpectSoundLog("region ABC, cut A, A PUSH, A READ");
+  ExpectSoundLog("region ABC, cut A, A PUSH, switch A, switch A, A READ");
+  EXPECT_GT(SeedsThatBreak("region ABC, peek, cut A, A PUSH, A READ"), 0U);
+}
+
+TEST(HomeLogTest, AnAnswerThatAStandbyReleasesWithoutItsEntryIsFound) {
+  ExpectSoundLog("region ABC, lose append BC, AA PUSH");
+  EXPECT_GT(SeedsThatBreak("region ABC, rush, lose append BC, AA PUSH"), 0U);
 }
 
 // In some seeds the network or a failed transaction costs the lease anyway.

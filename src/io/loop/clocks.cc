@@ -1,14 +1,17 @@
 #include "io/loop/clocks.h"
 
+#include <algorithm>
 #include <ctime>
 
 #include "base/check.h"
 
 namespace meridian::io {
 
-// On Linux steady_clock is CLOCK_MONOTONIC and system_clock is CLOCK_REALTIME.
+// A lease must run out while its machine is suspended, and steady_clock stands still then.
 Moment Now() {
-  const auto steady = std::chrono::steady_clock::now().time_since_epoch();
+  timespec boot{};
+  MERIDIAN_CHECK(clock_gettime(CLOCK_BOOTTIME, &boot) == 0);
+  const auto steady = std::chrono::seconds(boot.tv_sec) + std::chrono::nanoseconds(boot.tv_nsec);
   const auto system = std::chrono::system_clock::now().time_since_epoch();
   return {Instant(std::chrono::duration_cast<Duration>(steady)),
           WallTime(std::chrono::duration_cast<Duration>(system))};
@@ -22,7 +25,8 @@ std::chrono::nanoseconds ThreadTime() {
 
 std::chrono::steady_clock::time_point SteadyTime(Instant instant) {
   MERIDIAN_CHECK(instant != kNever);
-  return std::chrono::steady_clock::time_point(instant.time_since_epoch());
+  const Instant now = Now().monotonic;
+  return std::chrono::steady_clock::now() + (std::max(instant, now) - now);
 }
 
 }  // namespace meridian::io

@@ -1,6 +1,6 @@
 // The real clocks; the one place where they are read.
 //
-// CLOCK_MONOTONIC and CLOCK_REALTIME as base/time.h wants them. A driver reads both once a turn and
+// CLOCK_BOOTTIME and CLOCK_REALTIME as base/time.h wants them. A driver reads both once a turn and
 // hands the Moment to its machine.
 
 #pragma once

@@ -35,6 +35,19 @@ struct HomeRequest {
   }
 };
 
+// That replica of a standby in the asker's region keeps an answer until its entry is committed.
+struct AnswerHold {
+  NodeId node{};
+  PlacementId placement{};
+  Bytes position{};  // This is an encoded homelog::Position.
+
+  bool empty() const { return node == NodeId{}; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(node, placement, position);
+  }
+};
+
 struct HomeAnswer {
   static constexpr std::uint8_t kNumber = 135;
   static constexpr Needs kNeeds{};
@@ -42,10 +55,12 @@ struct HomeAnswer {
   ProcessId asker;
   std::uint64_t id = 0;
   Bytes answer;
+  AnswerHold hold{};  // This needs Capability::kEarlyAnswers.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(asker, id, answer);
+    codec::Trailing(archive, hold);
   }
 };
 

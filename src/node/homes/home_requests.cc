@@ -184,7 +184,8 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
   const api::HomeNote note = api::HomeNoteIn(*answer);
   NoteWhereabouts(request, *answer, note.home);
   if (answer->status == api::Status::kOk && note.overtaken_by == 0) {
-    if (from.role == Role::kGateway) served_at_[request.asked] = now.monotonic;
+    if (from.role == Role::kGateway || note.home == request.asked)
+      served_at_[request.asked] = now.monotonic;
     return Succeed(now, at, *answer, std::move(encoded), note.owed);
   }
   // Whatever an earlier try has written is erased or lost with the database.

@@ -51,7 +51,7 @@ class HomeRequests {
   void SendShared(Moment now);
   // Each of these has to be answered.
   std::vector<LocalTry> TakeLocalTries() { return std::exchange(local_tries_, {}); }
-  // `from` is a gateway, or this node.
+  // `from` is a gateway, this node, or the sequencer of this region's standby.
   void OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes answer);
   void Settle(Moment now, const api::SettlePops& pops);
   void Heard(Moment now, ProcessId gateway) { gateways_.Heard(now.monotonic, gateway); }

@@ -135,6 +135,11 @@ void HomeService::OnRequest(Moment now, ProcessId gateway, const local::HomeRequ
   host_.admit(now, origin, std::move(*on_key));
 }
 
+void HomeService::OnAnswer(Moment now, ProcessId from, local::HomeAnswer answer) {
+  if (!answer.hold.empty()) return logs_->HoldEarlyAnswer(now.monotonic, std::move(answer));
+  requests_.OnAnswer(now, from, answer.id, std::move(answer.answer));
+}
+
 bool HomeService::IsOfOwnClient(const HomeOrigin& origin) const {
   const auto* const one = std::get_if<HomeTry>(&origin);
   return one != nullptr && one->way == ring_.self();
@@ -174,6 +179,7 @@ bool HomeService::EndStep(Moment now, const local::BatchOutcome& outcome) {
 void HomeService::OnDecided(Moment now, std::uint64_t id, api::ClientAnswer answer,
                             const std::shared_ptr<const types::HomeEffects>& effects) {
   if (!effects->logged) return OnCommitted(now, id, std::move(answer), *effects);
+  if (effects->asker && !waiters_.MayHold(*effects)) logs_->AnswerEarly(now, answer, *effects);
   logs_->OnDecided(now, effects->placement, {id, std::move(answer), effects});
 }
 
@@ -197,6 +203,10 @@ void HomeService::EndTurn(Moment now) {
                 : host_.finish(one.id, std::move(one.answer));
   }
   for (EndedRequest& ended : waiters_.TakeEnded()) host_.finish(ended.id, std::move(ended.answer));
+  for (local::HomeAnswer& early : logs_->TakeEarlyAnswers(now.monotonic)) {
+    early.asker == ring_.self() ? void(own_answers_.emplace_back(early.id, std::move(early.answer)))
+                                : host_.turn.Send(early.asker, Pack(early));
+  }
   for (auto& [id, answer] : std::exchange(own_answers_, {})) {
     requests_.OnAnswer(now, ring_.self(), id, std::move(answer));
   }

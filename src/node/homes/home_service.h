@@ -84,6 +84,7 @@ class HomeService {
   // The region has lost its copy of these databases. The list only grows.
   void CloseLost(Moment now, const std::vector<NamespaceId>& lost);
   void OnRequest(Moment now, ProcessId gateway, const local::HomeRequest& request);
+  void OnAnswer(Moment now, ProcessId from, local::HomeAnswer answer);
   bool IsOfOwnClient(const HomeOrigin& origin) const;
   void Answer(const HomeOrigin& origin, Bytes answer);
 

@@ -43,6 +43,20 @@ std::optional<api::ClientAnswer> HomeWaiters::OnDecided(Instant now, std::uint64
   return std::nullopt;
 }
 
+bool HomeWaiters::MayHold(const types::HomeEffects& effects) const {
+  for (const types::HomeEffects::Ready& ready : effects.ready) {
+    const auto line = lines_.empty() ? lines_.end() : lines_.find({ready.space, ready.key});
+    if (line == lines_.end()) continue;
+    for (const auto& [group, places] : line->second.groups) {
+      std::uint64_t left = ready.wakes;
+      for (auto place = places.begin(); place != places.end() && left != 0; ++place, --left) {
+        if (waiters_.at(place->second).wait.mover == home_) return true;
+      }
+    }
+  }
+  return false;
+}
+
 void HomeWaiters::Add(Instant now, std::uint64_t id, NamespaceId space,
                       types::HomeEffects::Wait wait, api::ClientAnswer answer) {
   const Instant since = now - std::chrono::milliseconds(std::min(wait.waited_ms, kWaitedMsMax));

@@ -42,6 +42,8 @@ class HomeWaiters {
   std::optional<api::ClientAnswer> OnDecided(Instant now, std::uint64_t id,
                                              api::ClientAnswer answer,
                                              const types::HomeEffects& effects);
+  // Whether OnDecided may keep the answer until a waiter has moved an element.
+  bool MayHold(const types::HomeEffects& effects) const;
   void Add(Instant now, std::uint64_t id, NamespaceId space, types::HomeEffects::Wait wait,
            api::ClientAnswer answer);
   void OnReady(Instant now, const types::HomeEffects::Ready& ready);

@@ -294,6 +294,36 @@ void HomeLogs::OnDecided(Moment now, PlacementId placement, Decided request) {
   is_active ? Hold(now.monotonic, at->second, std::move(request)) : FailHeld(request);
 }
 
+void HomeLogs::AnswerEarly(Moment now, const api::ClientAnswer& answer,
+                           const types::HomeEffects& effects) {
+  MERIDIAN_CHECK(effects.asker && effects.logged && effects.logged->awaits);
+  const auto [asker, id] = *effects.asker;
+  const auto at = homes_.find(effects.placement);
+  if (at == homes_.end() || !ring_.Supports(Capability::kEarlyAnswers)) return;
+  const homelog::Memory& memory = at->second.member->memory();
+  const auto way = at->second.ways.find(asker.region);
+  if (way == at->second.ways.end() || now.monotonic - way->second.at >= kWayLastsFor ||
+      !memory.state.last.voters.HasRegion(asker.region) || answer.values.empty() ||
+      answer.values.front().size() > EarlyAnswers::kAnswerBytesMax) {
+    return;
+  }
+  const local::AnswerHold hold{way->second.node, effects.placement,
+                               Encode(*effects.logged->awaits)};
+  host_.turn.Send(way->second.gateway,
+                  Pack(local::HomeAnswer{asker, id, api::EncodeAnswer(answer), hold}));
+}
+
+void HomeLogs::HoldEarlyAnswer(Instant now, local::HomeAnswer answer) {
+  const auto at = homes_.find(answer.hold.placement);
+  if (at != homes_.end() && at->second.is_active) at->second.early.Add(now, std::move(answer));
+}
+
+std::vector<local::HomeAnswer> HomeLogs::TakeEarlyAnswers(Instant now) {
+  std::vector<local::HomeAnswer> due;
+  for (auto& [id, home] : homes_) home.early.Release(now, home.member->memory(), due);
+  return due;
+}
+
 // A repeat takes the place of its first try, whose asker may have given up. Behind large entries,
 // it would otherwise go to the end of the line each time.
 void HomeLogs::Hold(Instant now, Home& home, Decided request) {

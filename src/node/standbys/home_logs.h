@@ -26,6 +26,7 @@
 #include "local/ordered/ordering.h"
 #include "node/standbys/awaited_databases.h"
 #include "node/standbys/disk_suspicion.h"
+#include "node/standbys/early_answers.h"
 
 namespace meridian::node {
 
@@ -84,6 +85,11 @@ class HomeLogs {
   std::shared_ptr<const homelog::Member> MemberFor(Moment now, PlacementId placement);
   // Requires effects with what was logged. The request comes back from EndTurn.
   void OnDecided(Moment now, PlacementId placement, Decided request);
+  // Sends the answer ahead if the asker's region is a standby that votes. Requires that asker.
+  void AnswerEarly(Moment now, const api::ClientAnswer& answer, const types::HomeEffects& effects);
+  // These two are the standby's part of that.
+  void HoldEarlyAnswer(Instant now, local::HomeAnswer answer);
+  std::vector<local::HomeAnswer> TakeEarlyAnswers(Instant now);
   // Whether the home has a log, and is not known to be in this region.
   bool IsStandby(PlacementId placement) const;
 
@@ -128,6 +134,7 @@ class HomeLogs {
     Instant lost_since = kNever;  // Since then it has neither served nor followed a home.
     std::deque<Held> held{};
     std::map<Bytes, Held*> first_tries{};  // These are among the held ones, by their request.
+    EarlyAnswers early{};
     std::map<RegionId, Way> ways{};
     std::map<std::uint64_t, RequestTag> orders{};
   };

@@ -1,7 +1,9 @@
 #include "node/standbys/logged_request.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "api/home_backup.h"
 #include "api/home_program.h"
 #include "api/home_report.h"
 
@@ -30,6 +32,19 @@ homelog::Position PositionNeededBy(const api::Transact& step) {
   if (step.ticket.needs.empty()) return {};
   const Result<homelog::Position> needed = Decode<homelog::Position>(step.ticket.needs);
   return needed ? *needed : homelog::Position{{{UINT64_MAX}}};
+}
+
+// Nearly every write changes the control row, and every read looks at it. Those that mean more than
+// its generation say so themselves.
+std::uint64_t LastEntrySeenBy(types::HomeSlot& slot, const homelog::UncommittedRows& uncommitted) {
+  if (slot.rows().depends_on_all()) return UINT64_MAX;
+  const Bytes control = slot.terms().layout.ControlRow();
+  std::uint64_t last = uncommitted.last_write_of_all();
+  for (const auto& [name, row] : slot.rows().cached()) {
+    if (name.second != control)
+      last = std::max(last, uncommitted.LastWriteOf(name.first, name.second));
+  }
+  return last;
 }
 
 }  // namespace
@@ -68,12 +83,19 @@ void LoggedRequest::Log(Moment now, const std::string& space, types::HomeSlot& s
   types::HomeEffects& effects = slot.effects();
   effects.placement = placement_;
   Bytes commands = EncodeWrittenCommands(space, std::exchange(effects.writes, {}));
-  homelog::Logged logged = api::IsNearestRead(step) && HasWritesFor(step)
-                               ? member_.LogNearestRead(copy_.state())
-                               : member_.Log(now, copy_, std::move(changes), std::move(commands));
-  // The answer to a probe belongs to the try that waits.
-  if (logged.awaits && !effects.wait && !effects.renewed)
+  // The answer to a probe belongs to the try that waits, and takes its turn among the wake-ups.
+  const bool is_probe = effects.wait || effects.renewed;
+  const bool is_read =
+      !step.writes && !is_probe && !api::IsHomeBackupStep(step) && HasWritesFor(step);
+  homelog::Logged logged = is_read
+                               ? member_.LogRead(now.monotonic, copy_.state(),
+                                                 LastEntrySeenBy(slot, member_.uncommitted()))
+                               : member_.Log(now, copy_, std::move(changes), std::move(commands),
+                                             effects.is_restore || slot.rows().affects_all());
+  if (logged.awaits && !is_probe) {
     logged.request = Encode(step.ticket) + space;
+    effects.asker = {step.ticket.sender, step.ticket.number};
+  }
   effects.logged = std::make_shared<homelog::Logged>(std::move(logged));
   rows_.MoveWritesTo(decided);
   const homelog::Settings& settings = member_.memory().settings;

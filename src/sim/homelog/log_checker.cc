@@ -70,7 +70,13 @@ void LogChecker::OnPushAnswered(const Bytes& item, const homelog::EntryHeader& e
   if (holders_[item].size() < 2) Complain("a push is answered that only one region holds");
 }
 
-void LogChecker::OnReadAnswered(std::size_t pushes, const std::map<Bytes, Bytes>& rows) {
+void LogChecker::OnReadAnswered(std::size_t pushes, const std::map<Bytes, Bytes>& rows,
+                                bool is_leased) {
+  for (const auto& [key, value] : rows) {
+    if (!may_lose() && !was_forced_ && key.starts_with("item ") && holders_[key].size() < 2)
+      Complain("a push is read that only one region holds");
+  }
+  if (is_leased && has_skewed_clocks_) return;
   for (std::size_t i = 0; i < pushes && !may_lose(); ++i) {
     if (!rows.contains(pushes_[i].item)) Complain("a read misses an answered push");
   }

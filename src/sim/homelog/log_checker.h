@@ -3,7 +3,7 @@
 //     always              a complete copy has the rows that the home had at its position
 //                         no election undoes a forced promotion
 //     survives: region    a read sees every earlier answered push, and none of those is lost
-//                         a push is answered only when a second region has held it
+//                         a push is answered or read only when a second region has held it
 //     survives: node      no home runs a request after a later one of its generation has
 //                         an election loses at most a lease of writes, or four behind a large entry
 //     after any loss      the old home lists each answered push that is gone, if it has its disks
@@ -27,10 +27,12 @@ class LogChecker {
 
   void ExpectLargeEntries() { has_large_entries_ = true; }
   void OnWritten(RegionId region, const homelog::State& before, const LogDisk& disk);
+  // From now on, reads that rely on the lease may be stale.
+  void ExpectSkewedClocks() { has_skewed_clocks_ = true; }
   void OnRun(const homelog::Term& term);
   void OnPushAnswered(const Bytes& item, const homelog::EntryHeader& entry);
   // The read began when so many pushes had been answered.
-  void OnReadAnswered(std::size_t pushes, const std::map<Bytes, Bytes>& rows);
+  void OnReadAnswered(std::size_t pushes, const std::map<Bytes, Bytes>& rows, bool is_leased);
   // The region's disks are gone or old, or it has left.
   void OnForgotten(RegionId region);
   // Requires a system at rest.
@@ -63,6 +65,7 @@ class LogChecker {
   homelog::State forced_;  // This was the state of the forced copy, just before that.
   homelog::Generation forced_generation_;
   bool has_large_entries_ = false;
+  bool has_skewed_clocks_ = false;
   bool was_forced_ = false;
   bool may_lose_ = false;
   std::vector<std::string> violations_;

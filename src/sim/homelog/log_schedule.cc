@@ -25,10 +25,12 @@ const std::map<std::string, MessageKind> kMessageKinds = {{"append", MessageKind
                                                           {"poll", MessageKind::kPoll},
                                                           {"ask", MessageKind::kAsk},
                                                           {"vote", MessageKind::kVote}};
-const std::map<std::string, LogWorld::Command> kLogCommands = {{"PUSH", LogWorld::Command::kPush},
-                                                               {"MOVE", LogWorld::Command::kMove},
-                                                               {"DEL", LogWorld::Command::kDelete},
-                                                               {"READ", LogWorld::Command::kRead}};
+const std::map<std::string, LogWorld::Command> kLogCommands = {
+    {"PUSH", LogWorld::Command::kPush},
+    {"MOVE", LogWorld::Command::kMove},
+    {"DEL", LogWorld::Command::kDelete},
+    {"READ", LogWorld::Command::kRead},
+    {"PROBE", LogWorld::Command::kProbe}};
 
 RegionId RegionOfLetter(char letter) {
   return {static_cast<std::uint16_t>(letter - 'A' + 1)};
@@ -96,6 +98,8 @@ class LogPlay {
     if (verb == "heal") return world_.Heal();
     if (verb == "enlarge") return world_.EnlargeEntries();
     if (verb == "forge") return world_.ForgeEchoes();
+    if (verb == "peek") return world_.ReadAround();
+    if (verb == "rush") return world_.RushAnswers();
     if (verb == "serves") return IsServing() ? void() : world_.checker().Complain("no home serves");
     if (const auto command = kLogCommands.find(words.back()); command != kLogCommands.end()) {
       for (const char letter : verb) world_.Send(RegionOfLetter(letter), command->second);
@@ -132,7 +136,11 @@ class LogPlay {
     if (verb == "slow") world_.Delay({kMessageKinds.at(words.at(1)), region});
     if (verb == "switch" || verb == "crash") world_.SwitchSequencer(region, verb == "crash");
     if (verb == "save") world_.BackUp(region);
-    if (verb == "skew" && world_.settings().survives_region) world_.SetClockRate(region, 10);
+    if (verb == "skew" && world_.settings().survives_region) {
+      world_.SetClockRate(region, 10);
+      world_.checker().ExpectSkewedClocks();
+    }
+    if (verb == "stretch") world_.SetClockRate(region, 0.1);
     if (verb == "promote") world_.Order(region, {.kind = OrderKind::kStand});
     if (verb == "force") world_.Order(region, {.kind = OrderKind::kForce});
     if (verb == "move" && world_.Home())

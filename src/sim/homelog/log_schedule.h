@@ -6,6 +6,7 @@
 // A schedule begins with what the home survives, and its regions. These steps may follow:
 //
 //     A PUSH, A MOVE, A DEL, A READ     a request reaches that region
+//     A PROBE                           so does one that only reads, but does not rely on the lease
 //     cut A, heal                       nothing reaches it or leaves it
 //     lose append AB, slow vote C       messages of a kind to those regions
 //     enlarge, clog B                   all requests count as large; only beats reach that region
@@ -13,6 +14,8 @@
 //     leads A                           it must be the home
 //     unlisted A                        it must have no discarded write to list
 //     forge                             a planted bug: standbys echo what they have not heard
+//     peek, rush                        planted bugs: reads and early answers do not wait for entries
+//     stretch A                         a planted bug: its lease lasts ten times as long
 //     switch A, crash A                 its other node takes over, with or without a restart
 //     destroy A, save A, restore A      its disks are wiped, copied, or put back
 //     skew A                            its clock runs ten times as fast, under `region` only

@@ -82,6 +82,11 @@ void LogWorld::Settle(RegionId id, const std::shared_ptr<Node>& node) {
     if (fate == homelog::Fate::kCommitted) held.answer();
     return fate != homelog::Fate::kOpen || queue_.now() > held.until;
   });
+  std::erase_if(node->early, [&](const Held& held) {
+    const bool is_due = rushes_answers_ || member.memory().KnowsCommitted(held.awaits);
+    if (is_due) held.answer();
+    return is_due || queue_.now() > held.until;
+  });
   const Instant now = ClockOf(id).monotonic;
   if (node != at(id).nodes[0] || !at(id).settings.members.contains(id) || member.StepDue(now) > now)
     return;
@@ -156,7 +161,8 @@ std::vector<homelog::Change> LogWorld::ChangesOf(Command command, homelog::Rows&
     case Command::kPush: return {{{kJobs, "item " + number}, number}, added("length", 1)};
     case Command::kMove: return {added("payer", -1), added("payee", 1), {member, number}};
     case Command::kDelete: return {{member, std::nullopt}};
-    case Command::kRead: break;
+    case Command::kRead:
+    case Command::kProbe: break;
   }
   return {};
 }
@@ -172,18 +178,28 @@ void LogWorld::Send(RegionId to, Command command) {
   checker_.OnRun(copy.state().promised);
   std::vector<homelog::Change> changes = ChangesOf(command, rows);
   const Bytes item = command == Command::kPush ? changes[0].row.key : "";
-  const homelog::Logged logged = node->member.Log(now, copy, std::move(changes), item);
-  const auto answer = [this, item, logged, pushes = checker_.pushes(),
-                       seen = ClientRowsOn(disk(to))] {
+  const bool is_read = command == Command::kRead;
+  const homelog::Member& member = node->member;
+  const std::uint64_t seen = reads_around_ ? 0 : member.uncommitted().LastWriteOf(kJobs, "length");
+  const homelog::Logged logged = is_read ? member.LogRead(now.monotonic, copy.state(), seen)
+                                         : member.Log(now, copy, std::move(changes), item);
+  const auto answer = [this, item, logged, is_read, pushes = checker_.pushes(),
+                       shown = ClientRowsOn(disk(to)), is_done = std::make_shared<bool>()] {
+    if (std::exchange(*is_done, true)) return;
     if (!item.empty()) checker_.OnPushAnswered(item, logged.entry->header);
-    checker_.OnReadAnswered(pushes, seen);
+    checker_.OnReadAnswered(pushes, shown, is_read);
   };
   Say(to, "runs a request " + item);
   if (Decide(to, rows) != Outcome::kDecided) return;
   Tell(to, node, [this, to, node, logged, answer] {
     node->member.OnLogged(ClockOf(to).monotonic, logged);
-    logged.awaits ? node->held.push_back({*logged.awaits, queue_.now() + kHeldAtMost, answer})
-                  : answer();
+    if (!logged.awaits) return answer();
+    const Held held{*logged.awaits, queue_.now() + kHeldAtMost, answer};
+    node->held.push_back(held);
+    // The client of every other entry is in the region of a standby.
+    for (auto& [id, region] : regions_) {
+      if (id != to && held.awaits.index % 2 == 0) region.nodes[0]->early.push_back(held);
+    }
   });
 }
 

@@ -20,7 +20,8 @@ namespace meridian::sim {
 
 class LogWorld {
  public:
-  enum class Command : std::uint8_t { kPush, kMove, kDelete, kRead };
+  // A read relies on the lease, and a probe does not.
+  enum class Command : std::uint8_t { kPush, kMove, kDelete, kRead, kProbe };
   // A kind of message to a region. Without a kind, it stands for all messages to and from there.
   using Path = std::pair<std::optional<homelog::Message::Kind>, RegionId>;
   using Show = std::function<void(const std::string&)>;
@@ -46,6 +47,9 @@ class LogWorld {
   }
   // This plants a bug: standbys echo beats that they have not heard.
   void ForgeEchoes() { forges_echoes_ = true; }
+  // So do these: reads pass uncommitted writes, and standbys answer before they hold the entry.
+  void ReadAround() { reads_around_ = true; }
+  void RushAnswers() { rushes_answers_ = true; }
   void Heal();
   // From now on nothing fails, and all clocks run alike.
   void Calm();
@@ -80,6 +84,7 @@ class LogWorld {
   struct Node {
     homelog::Member member;
     std::deque<Held> held{};
+    std::deque<Held> early{};  // The home has sent these to this standby.
     Instant last_outcome{};
   };
   struct Region {
@@ -117,6 +122,8 @@ class LogWorld {
   std::set<Path> delayed_;
   std::set<RegionId> clogged_;
   bool forges_echoes_ = false;
+  bool reads_around_ = false;
+  bool rushes_answers_ = false;
   std::map<std::uint64_t, int> tries_left_;  // These are keyed by order.
   bool is_calm_ = false;
   LogChecker checker_;

@@ -36,6 +36,11 @@ HomeKey& HomeDatabase::Open(ByteView name) {
 }
 
 const HomeControl& HomeDatabase::control() {
+  unit_.rows.NoteDependsOnAll();
+  return LoadControl();
+}
+
+const HomeControl& HomeDatabase::LoadControl() {
   if (control_) return *control_;
   control_.emplace();
   const StoredValue& stored = unit_.rows.Read(info_.space, unit_.terms.layout.ControlRow());
@@ -72,6 +77,7 @@ void HomeDatabase::Flush() {
   unit_.has_changed = true;
   HomeControl& changed = ChangeControl();
   ++changed.generation;
+  unit_.rows.NoteAffectsAll();
   changed.flushed_keys += std::exchange(changed.keys, 0);
   changed.timed_keys = 0;
   NoteLitter();

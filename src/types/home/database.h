@@ -71,6 +71,8 @@ class HomeDatabase final : public PageStore {
 
   HomeKey& Open(ByteView name);
   const HomeControl& control();
+  // Only a flush changes this part of the control row.
+  std::uint64_t generation() { return LoadControl().generation; }
   HomeControl& ChangeControl();
   // Returns the control row with the open keys counted in.
   const HomeControl& Count();
@@ -90,6 +92,7 @@ class HomeDatabase final : public PageStore {
   bool Afford(std::size_t entries) override { return unit_.rows.Afford(entries); }
 
  private:
+  const HomeControl& LoadControl();
   Tree& garbage();
   void SaveKeys();
   void NoteLitter();

@@ -27,7 +27,7 @@ struct HomeEffects {
     std::uint64_t wakes = 0;     // So many waiters of each group are to try again.
     std::uint64_t elements = 0;  // So many could be popped from it now.
   };
-  // These are the sender and the number of a probe.
+  // These are the sender and the number of a probe, or of any other request.
   using ProbeName = std::pair<ProcessId, std::uint64_t>;
   // The request has found nothing, and its answer is held back.
   struct Wait {
@@ -64,6 +64,7 @@ struct HomeEffects {
   // The rest is for a home with a log.
   PlacementId placement{};
   std::vector<std::vector<Bytes>> writes{};
+  std::optional<ProbeName> asker{};  // With this, its answer may go to that node early.
   std::shared_ptr<const homelog::Logged> logged{};
   std::shared_ptr<const homelog::StepResult> step{};
 };

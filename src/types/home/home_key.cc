@@ -72,7 +72,7 @@ void HomeKey::Load() {
   version_ = record->version;
   deadline_ms_ = record->deadline_ms;
   has_type_ = true;
-  const bool is_flushed = record->generation != database_.control().generation;
+  const bool is_flushed = record->generation != database_.generation();
   stored_ = is_flushed ? Stored::kFlushed : IsTimed() ? Stored::kTimedKey : Stored::kKey;
   is_dead_ = is_flushed || (deadline_ms_ != 0 && deadline_ms_ <= database_.now_ms());
   saved_kind_ = kind_;

@@ -72,6 +72,7 @@ void HomeRows::Write(NamespaceId space, const Bytes& row, std::optional<Bytes> v
 }
 
 RowListing HomeRows::List(NamespaceId space, PositionRange range, std::size_t rows_max) {
+  NoteDependsOnAll();
   if (!Afford(rows_max)) return {{}, range.to};
   RowListing listing = source_.List(space, range, rows_max);
   const auto is_written = [&](const Bytes& row) {

@@ -96,6 +96,12 @@ class HomeRows {
   bool IsFull() const;
   std::size_t work() const { return usage_.work; }
 
+  // A request depends on all rows if it lists or counts them, and a flush affects all.
+  void NoteDependsOnAll() { depends_on_all_ = true; }
+  void NoteAffectsAll() { affects_all_ = true; }
+  bool depends_on_all() const { return depends_on_all_; }
+  bool affects_all() const { return affects_all_; }
+
   HomeSource& source() const { return source_; }
   // Not all of these are written.
   std::map<Name, Cached>& cached() { return cached_; }
@@ -120,6 +126,8 @@ class HomeRows {
   const WallTime now_;
   const CommandLimits limits_;
   bool is_indispensable_ = false;
+  bool depends_on_all_ = false;
+  bool affects_all_ = false;
   std::map<Name, Cached> cached_;
   std::vector<std::pair<Cached*, Cached>> undo_;
   Usage usage_;

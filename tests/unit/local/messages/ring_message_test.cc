@@ -234,6 +234,7 @@ std::map<std::string, RingMessage> OrderExamples() {
       {"home_log_message", HomeLogMessage{{{2}, Role::kNode, 3}, {5}, {1}, {4}, "body"}},
       {"suspicion_call", SuspicionCall{7, true, false, {2}, true}},
       {"home_answer", HomeAnswer{{{2}, Role::kNode, 3}, 7, "ok"}},
+      {"early_home_answer", HomeAnswer{{{2}, Role::kNode, 3}, 7, "ok", {{1}, {4}, "at"}}},
       {"publication", Publication{{{2}, Role::kNode, 3}, 9, {4}, 7, 300, "body"}},
       {"bundle", Bundle{{"one", "two"}}},
       {"barrier_call",
