@@ -7,6 +7,7 @@
 #include "api/request_rules.h"
 #include "api/starting.h"
 #include "api/write_stall.h"
+#include "base/check.h"
 #include "base/cluster_slot.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
@@ -114,6 +115,7 @@ void ClientService::ServeSteps(Moment now, RequestTag tag,
   const std::uint64_t group = groups_.Begin(tag, whole);
   forwarder_.BeginGathering();
   for (const std::shared_ptr<api::Exchange>& part : whole->parts) {
+    MERIDIAN_CHECK(std::holds_alternative<api::KeyCommand>(part->command));
     auto& step = std::get<api::KeyCommand>(part->command);
     Waiting waiting{GroupPart{group, part.get()}, BeginByOf(step)};
     if (!RefuseIfLate(now, waiting)) Admit(now, std::move(waiting), std::move(step), std::nullopt);

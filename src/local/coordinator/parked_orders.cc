@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/big_endian.h"
+#include "base/check.h"
 #include "base/overloaded.h"
 #include "local/coordinator/coordinator.h"
 #include "local/hints/stand_ins.h"
@@ -58,6 +59,7 @@ void Coordinator::Get(Moment now, GetOrder order) {
 }
 
 void Coordinator::ReadRange(Moment now, RangeOrder order) {
+  MERIDIAN_CHECK(order.r >= 1);
   Admit(now, std::move(order));
 }
 

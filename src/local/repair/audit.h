@@ -49,7 +49,7 @@ struct AuditFigures {
 
 class Audit final : public Part {
  public:
-  // All of these must outlive this object. Requires that the replica has started.
+  // All of these must outlive this object.
   Audit(const topology::Ring& ring, Turn& turn, Replica& replica, AuditOptions options);
 
   void Start(Moment now);

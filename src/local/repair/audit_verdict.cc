@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "base/check.h"
+
 namespace meridian::local {
 namespace {
 
@@ -215,6 +217,10 @@ std::vector<Finding> Judge(const std::vector<Copy>& copies) {
     return copy.row->digest == first->digest && copy.row->readable;
   });
   if (equal) return {};
+  const auto held = std::ranges::find_if(copies, &Copy::row);
+  MERIDIAN_CHECK(std::ranges::all_of(copies, [&](const Copy& copy) {
+    return copy.row == nullptr || copy.row->storage_key == held->row->storage_key;
+  }));
   return Case(copies).Judge();
 }
 

@@ -59,7 +59,7 @@ struct CatchUpCounters {
 
 class CatchUp final : public Part {
  public:
-  // All of these must outlive this object. Requires that the replica has started.
+  // All of these must outlive this object.
   CatchUp(const topology::Ring& ring, Turn& turn, Replica& replica, CatchUpOptions options);
 
   // Lets pages of this size bring large backlogs. `refill` must outlive this object.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/check.h"
 #include "types/tally.h"
 
 namespace meridian::local {
@@ -63,6 +64,7 @@ void MemberIndex::Split(MemberIndex parts) {
 }
 
 MemberIndex::Place MemberIndex::Locate(std::uint64_t rank) const {
+  MERIDIAN_CHECK(rank < visible_);
   std::size_t place = 0;
   for (; place + 1 < buckets_.size(); ++place) {
     const auto visible = static_cast<std::uint64_t>(buckets_[place].visible);

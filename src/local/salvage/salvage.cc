@@ -3,6 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "base/check.h"
+#include "base/fail_stop.h"
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "crdt/row_update.h"
@@ -25,6 +27,7 @@ topology::Ring RingOfSalvage(const topology::Topology& file, const DiskIdentity&
 Salvage::Salvage(const topology::Topology& file, const DiskIdentity& identity, const Storage& disk,
                  Apply apply)
     : ring_(RingOfSalvage(file, identity)), turn_(ring_.self(), disk), apply_(std::move(apply)) {
+  MERIDIAN_CHECK(!OrStop(disk.Get(Column::kMeta, kOwnerKey)));
   for (Write& record : identity.Records()) {
     turn_.Put(record.column, std::move(record.key), std::move(*record.value));
   }

@@ -102,6 +102,7 @@ bool PageRange::IsShown(ByteView storage_key, const crdt::Version& version,
 }
 
 std::uint64_t PageRange::Apply(std::vector<crdt::RowUpdate>& rows) {
+  MERIDIAN_CHECK(rows.size() <= scanned_.size());
   const PartitionLog::ScatteredDots scattered(replica_.log());
   std::uint64_t bytes = 0;
   for (std::size_t i = 0; i < rows.size(); ++i) {

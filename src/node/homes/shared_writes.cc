@@ -31,6 +31,7 @@ bool SharedWrites::MayShare(const api::Transact& step) {
 }
 
 void SharedWrites::Add(NamespaceId space, ClientStep write) {
+  MERIDIAN_CHECK(MayShare(write.step));
   Database& database = databases_[space];
   database.waiting.push_back(std::move(write));
   if (database.waiting.size() == kStepsMax) FormGroups(space, database);

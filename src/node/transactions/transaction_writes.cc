@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/check.h"
 #include "crdt/types/counter.h"
 #include "types/keys/hyperloglog_key.h"
 #include "types/string.h"
@@ -134,6 +135,8 @@ types::FieldTimers TransactionWrites::TimersOfField(ByteView field) {
 
 // The timer belongs to the map as a value would, so it goes when the map expires or is deleted.
 void TransactionWrites::ExpireField(const Bytes& field, std::uint64_t deadline_ms) {
+  const crdt::Version* const written = rows_.OwnVersionOf(field);
+  MERIDIAN_CHECK(written == nullptr || !written->HasClientValue());
   const Kind kind = crdt::KindOf(field);
   const types::Extent of_map = ExtentForWrite(kind);
   const types::WriteRules rules(rows_.ViewOf(kind), kind);
