@@ -156,7 +156,7 @@ TEST_P(CommutingUpdatesTest, APlainCounterThatBeganAfterAnUnheardTtlKeepsItsIncr
 // Each round is a window of a limiter. Its count is created in either region, and all have one era.
 TEST_P(CommutingUpdatesTest, APlainCountEndsWithATtlThatItsRegionHeardOfLate) {
   const api::OnKey counter = RedisRegions::On(crdt::CounterElement());
-  for (const int creator : {1, 2, 2, 1}) {
+  for (const std::uint16_t creator : std::array<std::uint16_t, 4>{1, 2, 2, 1}) {
     regions_.Ask(creator, api::Increment{counter, 1});
     regions_.Sync();
     regions_.Isolate();
