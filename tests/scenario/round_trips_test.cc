@@ -69,6 +69,7 @@ TEST(RoundTripsTest, AReadWaitsOnlyForTheUncommittedWritesThatItSees) {
 TEST(RoundTripsTest, AReadWaitsForAFlushAndForWhatAnEarlierSequencerHasWritten) {
   for (const bool takes_over : {false, true}) {
     StandbySchedule h;
+    h.space = "bulk";  // It may be flushed.
     EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "old"}), "OK");
     h.Isolate(1);
     h.Begin(h.Replica(1, 2), {takes_over ? RedisWords{"DEL", "k"} : RedisWords{"FLUSHDB"}});

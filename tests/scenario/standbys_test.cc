@@ -123,6 +123,7 @@ TEST(StandbysTest, NothingOfARequestIsSeenBeforeASecondRegionHasIt) {
   h.s.RunFor(milliseconds(300));
   h.Isolate(1);
   const HomeClients::Sent push = h.Begin(h.In(1), {{"RPUSH", "q", "job"}});
+  h.s.RunFor(milliseconds(50));
   const HomeClients::Sent read = h.Begin(h.In(1), {{"LLEN", "q"}});
   h.s.RunFor(seconds(9));
   for (const auto* const sent : {&worker, &push, &read}) EXPECT_TRUE(sent->replies->empty());

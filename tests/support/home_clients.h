@@ -20,7 +20,7 @@ class HomeClients {
 
   Sent Begin(ProcessId node, const std::vector<RedisWords>& commands) {
     const Sent sent{std::make_shared<RedisConnection>(
-        s.cluster(), node, RedisConnectionOptions{.has_usual_room = true, .spaces = {"jobs"}})};
+        s.cluster(), node, RedisConnectionOptions{.has_usual_room = true, .spaces = {space}})};
     sent.connection->Send(commands, [replies = sent.replies](std::size_t, const Bytes& reply) {
       replies->push_back(reply);
     });
@@ -48,6 +48,7 @@ class HomeClients {
   }
 
   Scenario s;
+  std::string space = "jobs";  // New connections use this database.
   std::vector<Message> kept;
 };
 
