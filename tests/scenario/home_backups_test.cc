@@ -123,7 +123,9 @@ TEST(HomeBackupsTest, ASnapshotUnderLoadIsOneMomentAndOneWithoutTheChangedRowsIs
     ASSERT_TRUE(whole) << whole.error().message;
     EXPECT_EQ(h.saved_at.index != 0, survives != topology::Survives::kUnset);
     h.drops_changes = true;
+    h.before_step = [&](const api::HomeBackupStep&) { h.CountSomeMore(); };
     const auto torn = h.BackUp();
+    h.before_step = nullptr;
     h.StopTransfers();
     EXPECT_THAT(h.Restore(*whole, false), testing::HasSubstr("jobs has keys"));
     EXPECT_EQ(h.Say(h.In(1), {"GET", "transfers"}), std::to_string(h.counted));

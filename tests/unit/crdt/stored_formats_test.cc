@@ -100,7 +100,7 @@ TEST(StoredFormatsTest, RowsOfFormat6AreAsTheyEverWere) {
   const Fold fold{3, 3, 3, {7, 300}, 100, 0};
   const Header timer{{}, {{5, {6}, 1000, {7}}}};
   const std::map<std::string, Row> rows = {
-      {"cell", {Of({{kA, 4}}), {{{kA, 4}, {7}, EncodeCell(cell), 0, {{6}, 0, true}}}}},
+      {"cell", {Of({{kA, 4}}), {{{kA, 4}, {9 << 16}, EncodeCell(cell), 0, {{6}, 0, 4}}}}},
       {"fold", {Of({{kA, 4}}), {{{kA, 4}, {7}, Encode(fold)}}}},
       {"field",
        {Of({{kA, 4}}), {{{kA, 3}, {6}, "5"}, {{kA, 4}, {7}, Encode(timer), 0, {{6}}, true}}}},

@@ -179,7 +179,7 @@ TEST_F(AuditVerdictTest, ATombstoneThatIsMissingIsNoFinding) {
 TEST_F(AuditVerdictTest, ACopyBelowAnothersFloorMendsNobody) {
   crdt::SeenVector before;
   before.Add(kOne);
-  RowPrint rotten;
+  RowPrint rotten = PrintOf({});
   rotten.readable = false;
   const auto findings = Judge({{{1}, &right, &before}, {{2}, &rotten, &all_seen, true, &all_seen}});
   ASSERT_EQ(findings.size(), 1U);
