@@ -11,7 +11,7 @@
 //     once         when it was acknowledged, however often it was sent, or a later one of its
 //                  contributor was, whose total includes it; and every delete that may be done was
 //                  acknowledged before it began
-//     perhaps      else, and if a node that had not heard of a TTL may have added it to the old count
+//     perhaps      else, and if a node that had not heard of a TTL still showed the old count
 //
 // A member or field is there when one of its puts was acknowledged, and every delete of it that may
 // be done was acknowledged before that put began. It is not there when an acknowledged delete had

@@ -14,7 +14,7 @@
 //     leads A                           it must be the home
 //     unlisted A                        it must have no discarded write to list
 //     forge                             a planted bug: standbys echo what they have not heard
-//     peek, rush                        planted bugs: reads and early answers do not wait for entries
+//     peek, rush                        planted bugs: reads and early answers wait for no entry
 //     stretch A                         a planted bug: its lease lasts ten times as long
 //     switch A, crash A                 its other node takes over, with or without a restart
 //     destroy A, save A, restore A      its disks are wiped, copied, or put back
