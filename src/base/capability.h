@@ -24,6 +24,7 @@ enum class Capability : std::uint8_t {
   kWholeEvictions,      // An eviction ends its key's era, and regions share which keys are used.
   kOneWayCuts,          // A gateway tells its nodes which regions serve without hearing theirs.
   kEarlyAnswers,  // A standby releases its region's answers as soon as it holds their entries.
+  kBatchMarks,    // Messages between nodes carry the mark of their sender's last synced batch.
 };
 
 // Returns the first format that has the capability.
@@ -37,7 +38,8 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kClosingLostHomes:
     case Capability::kWholeEvictions:
     case Capability::kOneWayCuts:
-    case Capability::kEarlyAnswers: return 6;
+    case Capability::kEarlyAnswers:
+    case Capability::kBatchMarks: return 6;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

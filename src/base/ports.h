@@ -81,7 +81,8 @@ struct Message {
   Bytes body;  // a tag and a struct of local/messages/ring_message.h or wan/messages/messages.h
   std::uint64_t view = 1;  // of the sender (topology/view.h); of no meaning between regions
   Protocol speaks = kNewestProtocol;  // the sender's newest, as the transport has learned it
-  bool may_wait = false;  // The transport may keep it a moment, to send it with the next one.
+  bool may_wait = false;   // The transport may keep it a moment, to send it with the next one.
+  std::uint64_t mark = 0;  // The sender's disk has durably come so far (transfer/disk_check.h).
 };
 
 struct Outgoing {

@@ -212,7 +212,7 @@ void RingNode::Receive(Moment now, Message message) {
   if (message.from.role == Role::kNode) {
     detector_.Heard(now, {message.from.number});
     clients_.Heard(now, {message.from.number});
-    disk_check_.Heard(now, {message.from.number});
+    disk_check_.Heard(now, {message.from.number}, message.mark);
     // A peer on an empty disk has the first view, and learns the format from the one it is told.
     if (message.view == 1 && ring_.view() > 1 &&
         (UnpackIf<local::ViewNotice>(message.body) || UnpackIf<local::ViewRequest>(message.body))) {
@@ -490,6 +490,7 @@ Output RingNode::TakeOutput() {
       turn_.HasDeferredSync() ? std::min(sync_by_, now_.monotonic + kLazyWritesWait) : kNever;
   local::BundleByPeer(output.messages);
   AddressRows(ring_, liveness_, output.messages);
+  disk_check_.Mark(output, ordering_.voter().changes());
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =
       std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {

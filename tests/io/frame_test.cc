@@ -64,7 +64,16 @@ TEST(FrameTest, AFrameThatIsCutShortAnywhereIsCorrupt) {
 
 TEST(FrameTest, BytesLeftOverAreCorrupt) {
   const std::vector<Bytes> bodies{"one"};
-  EXPECT_FALSE(DecodePeerFrame(PeerFrameOf(bodies) + "x"));
+  EXPECT_FALSE(DecodePeerFrame(PeerFrameOf(bodies) + "xy"));
+  EXPECT_FALSE(DecodePeerFrame(PeerFrameOf(bodies) + '\0'));
+}
+
+TEST(FrameTest, AMarkFollowsTheBodies) {
+  const std::vector<Bytes> bodies{"one"};
+  const Bytes marked = EncodePeerFrame("sys", 9, kSender, bodies, {}, 300);
+  EXPECT_EQ(marked, PeerFrameOf(bodies) + "\xac\x02");
+  EXPECT_EQ(DecodePeerFrame(marked)->mark, 300U);
+  EXPECT_EQ(DecodePeerFrame(PeerFrameOf(bodies))->mark, 0U);
 }
 
 TEST(FrameTest, AnotherVersionIsNotTakenForCorruption) {

@@ -85,6 +85,54 @@ TEST_P(OldDiskQuorumsTest, NoListingLacksAMember) {
 
 INSTANTIATE_TEST_SUITE_P(EitherNode, OldDiskQuorumsTest, testing::Bool());
 
+// The parameter says whether the copy is of the sequencer's disk, or of its voter's.
+class FreshCopyTest : public ThreeReplicas, public testing::WithParamInterface<bool> {};
+
+// The copy lacks only the last write, and is 100 ms old. The node that has that write answers the
+// question about the disk, but takes no part in votes, so the two others are the majority.
+TEST_P(FreshCopyTest, APeerThatHasHeardOfTheLastWriteExposesIt) {
+  const ProcessId copied = GetParam() ? a_ : b_;
+  const ProcessId witness = GetParam() ? b_ : a_;
+  ASSERT_EQ(Say(a_, {"SET", "x", "1"}), "+OK\r\n");
+  s_.RunFor(seconds(3));
+  Isolate(c_);
+  s_.BackUp(copied);
+  ASSERT_EQ(Say(a_, {"INCRBY", "x", "10"}), ":11\r\n");
+  s_.RunFor(milliseconds(100));
+  s_.Crash(copied);
+  s_.RestoreDisk(copied);
+  LoseIf([witness](const Message& message) {
+    return message.from == witness && !Is<local::DiskKnown>(message);
+  });
+  s_.Heal();
+  s_.Restart(copied);
+  s_.RunFor(milliseconds(1200));
+  const LaterReply reply = Begin(c_, {"INCRBY", "x", "100"});
+  s_.RunFor(seconds(2));
+  Lose<>({});
+  s_.RunFor(seconds(10));
+  EXPECT_NE(*reply, ":101\r\n");
+  EXPECT_THAT(Say(c_, {"GET", "x"}), testing::AnyOf(Bulk("11"), Bulk("111")));
+}
+
+// A power cut loses a batch of which the peers were told nothing durable.
+TEST_P(FreshCopyTest, ACrashInTheMiddleOfAWriteIsNoOldCopy) {
+  const ProcessId crashed = GetParam() ? a_ : b_;
+  for (int delay_us = 0; delay_us < 4000; delay_us += 250) {
+    Begin(a_, {"INCR", "x"});
+    s_.RunFor(std::chrono::microseconds(delay_us));
+    s_.Crash(crashed);
+    s_.Restart(crashed);
+    const node::RingNode& node = s_.cluster().ring_node(crashed);
+    while (!node.replica().HasStarted()) s_.RunFor(std::chrono::microseconds(100));
+    for (const crdt::PartitionKey key : node.replica().log().partitions())
+      ASSERT_FALSE(node.replica().log().IsIncomplete(key)) << delay_us;
+    s_.RunFor(seconds(3));
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(EitherNode, FreshCopyTest, testing::Bool());
+
 class RestartBesideSilentPeersTest : public ThreeReplicas {};
 
 // Its next question is almost a second away when the peer returns, and the third stays down.

@@ -93,7 +93,7 @@ std::size_t ItemCount(codec::Reader& reader) {
 }  // namespace
 
 Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId from,
-                      std::span<const Bytes> bodies, FrameProtocols protocols) {
+                      std::span<const Bytes> bodies, FrameProtocols protocols, std::uint64_t mark) {
   std::size_t body_bytes = 0;
   for (const Bytes& body : bodies) body_bytes += body.size();
   Bytes frame = Begin(FrameKind::kPeer, system, body_bytes, bodies.size());
@@ -101,6 +101,7 @@ Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId f
   writer(view, from);
   writer.Varint(bodies.size());
   for (const Bytes& body : bodies) AppendBody(writer, body);
+  if (mark != 0) writer.Varint(mark);
   MERIDIAN_CHECK(frame.size() <= kFrameBytesMax);
   frame[kFramePrefixBytes - 1] = static_cast<char>(protocols.ours);
   const bool is_worth_it =
@@ -144,6 +145,10 @@ Result<PeerFrame> DecodePeerFrame(ByteView bytes, Protocol ours) {
     if (count > kFrameItemsMax) return Fail(ErrorCode::kCorrupt, "too many items in a frame");
     frame.bodies.reserve(count);
     for (std::size_t i = 0; i < count; ++i) frame.bodies.emplace_back(reader.Raw(reader.Varint()));
+    if (!reader.empty()) {
+      frame.mark = reader.Varint();
+      codec::Require(frame.mark != 0, "bytes left over");
+    }
     if (!reader.empty()) return Fail(ErrorCode::kCorrupt, "bytes left over");
     return frame;
   } catch (const std::exception& corrupt) {

@@ -1,6 +1,7 @@
 // What one ZeroMQ message holds: many messages of one turn, behind one header.
 //
-//     peer frame     protocol | kind 1 | speaks | system | view | from | count | (length, body) ...
+//     peer frame     protocol | kind 1 | speaks | system | view | from | count | (length, body) ... |
+//                    mark, unless it is 0
 //     client frame   protocol | kind 2 (requests) or 3 (answers) | speaks | system | epoch |
 //                    count | (request id, length, body) ...
 //     the same with  kind 4 (requests) | speaks | system | access token | epoch | ...
@@ -32,7 +33,7 @@ namespace meridian::io {
 inline constexpr std::size_t kFrameBytesMax = kLargestMessageBytes;
 inline constexpr std::size_t kFrameItemsMax = std::size_t{1} << 16;
 // More than any header and the lengths of one item take.
-inline constexpr std::size_t kFrameOverheadMax = 96;
+inline constexpr std::size_t kFrameOverheadMax = 112;
 
 enum class FrameKind : std::uint8_t { kPeer = 1, kRequests = 2, kAnswers = 3, kTokenRequests = 4 };
 
@@ -48,6 +49,7 @@ struct PeerFrame {
   ProcessId from;
   std::vector<Bytes> bodies;
   Protocol speaks = kNewestProtocol;  // its sender
+  std::uint64_t mark = 0;             // See Message::mark.
 };
 
 // A request or its answer; the id is the client's, unique among what it has in flight.
@@ -78,7 +80,8 @@ std::size_t ItemsForFrame(std::span<const Item> items, std::size_t bytes, SizeOf
 // with a body of kCompressedFrom bytes or more are compressed for peers that understand it.
 inline constexpr std::size_t kCompressedFrom = std::size_t{32} << 10;
 Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId from,
-                      std::span<const Bytes> bodies, FrameProtocols protocols = {});
+                      std::span<const Bytes> bodies, FrameProtocols protocols = {},
+                      std::uint64_t mark = 0);
 Bytes EncodeClientFrame(FrameKind kind, const std::string& system, Epoch epoch,
                         std::span<const ClientItem> items);
 // Requests with the access token of whom they are from (io/security/access_token).

@@ -96,6 +96,7 @@ void ZmqRing::Send(Message message) {
     if (!peer.queue.empty()) DropQueue(peer);  // of a view that is over: it would be refused
   }
   peer.view = message.view;
+  peer.mark = std::max(peer.mark, message.mark);
   if ((peer.blocked || peer.congested) &&
       peer.queue_bytes + message.body.size() > options_.queue_bytes_max) {
     DropQueue(peer);
@@ -197,9 +198,9 @@ void ZmqRing::FlushPeer(Peer& peer) {
   while (!rest.empty()) {
     const std::size_t count =
         ItemsForFrame(rest, kRingFrameGoal, [](const Bytes& body) { return body.size(); });
-    const auto sent =
-        peer.dealer->Send(EncodePeerFrame(options_.system, peer.view, options_.self,
-                                          rest.first(count), {options_.speaks, peer.speaks}));
+    const auto sent = peer.dealer->Send(EncodePeerFrame(options_.system, peer.view, options_.self,
+                                                        rest.first(count),
+                                                        {options_.speaks, peer.speaks}, peer.mark));
     peer.congested = sent == ZmqSocket::Sent::kTooMuch;
     if (sent != ZmqSocket::Sent::kDone) break;
     ++counters_.frames_sent;
@@ -289,7 +290,8 @@ void ZmqRing::TakeFrame(ByteView bytes, const std::string& user) {
   ++counters_.frames_received;
   counters_.messages_received += frame->bodies.size();
   for (Bytes& body : frame->bodies) {
-    inbox_({frame->from, options_.self, std::move(body), frame->view, frame->speaks});
+    inbox_({frame->from, options_.self, std::move(body), frame->view, frame->speaks, false,
+            frame->mark});
   }
 }
 

@@ -103,6 +103,7 @@ class ZmqRing final : public Transport {
     std::vector<Bytes> queue;
     std::size_t queue_bytes = 0;
     std::uint64_t view = 0;             // of all that is queued; a frame has one
+    std::uint64_t mark = 0;             // This is the highest of any message for it.
     Protocol speaks = kOldestProtocol;  // as its last frame said; it may be another release by now
     bool blocked = false;               // waits for the dealer to be there and writable, since:
     std::chrono::steady_clock::time_point blocked_at;

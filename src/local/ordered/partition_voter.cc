@@ -96,6 +96,7 @@ void PartitionVoter::Store(crdt::PartitionKey partition, Record& record) {
   if (record.has_rows_on_disk) record.vote = WholeVote(partition, record);
   record.has_rows_on_disk = false;
   record.stored_in = turn_.Open();
+  ++changes_;
   Bytes stored;
   stored.reserve(RoomFor(record.vote));
   stored.push_back(static_cast<char>(kPartitionVoteVersion));

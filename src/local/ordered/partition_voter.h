@@ -68,6 +68,8 @@ class PartitionVoter {
   std::vector<crdt::PartitionKey> UnappliedSince(Instant before) const;
   // Drops the rows that every replica holds, and the votes of partitions that have left.
   void Collect();
+  // It rises with each promise or vote that is written.
+  std::uint64_t changes() const { return changes_; }
   bool empty() const { return records_.empty() && slots_.open() == 0; }
 
  private:
@@ -103,6 +105,7 @@ class PartitionVoter {
   SlotReports reports_{replica_.log()};
   crdt::PartitionMap<Record> records_;
   std::deque<std::pair<BatchId, crdt::PartitionKey>> large_votes_;  // These are not durable yet.
+  std::uint64_t changes_ = 0;
 };
 
 }  // namespace meridian::local

@@ -85,9 +85,12 @@ bool DiskCheck::Awaits(NodeId peer) const {
   return std::ranges::binary_search(ring_.Nodes(), NodeId{ring_.self().number});
 }
 
-void DiskCheck::Heard(Moment now, NodeId peer) {
-  if (!begun_ || !Awaits(peer)) return;
-  Instant& prompt_from = peers_.at(peer).prompt_from;
+void DiskCheck::Heard(Moment now, NodeId peer, std::uint64_t mark) {
+  const auto found = peers_.find(peer);
+  if (found == peers_.end()) return;
+  if (mark <= kMarkTold) found->second.heard_mark = std::max(found->second.heard_mark, mark);
+  if (!begun_ || found->second.answered || !Awaits(peer)) return;
+  Instant& prompt_from = found->second.prompt_from;
   if (now.monotonic < prompt_from) return;
   prompt_from = now.monotonic + options_.ask_again;
   Ask(peer);
@@ -113,9 +116,44 @@ void DiskCheck::Begin(Moment now) {
   next_ = now.monotonic + options_.beat;
 }
 
-void DiskCheck::AdvanceMark() {
+Bytes DiskCheck::NextMark(BatchId batch) {
   changes_marked_ = replica_.log().changes();
-  turn_.Put(Column::kMeta, Bytes(kMarkKey), EncodeVersioned(kMarkVersion, ++mark_));
+  mark_ = std::max(mark_, known_mark_) + 1;
+  unsynced_marks_.emplace_back(batch, mark_);
+  return EncodeVersioned(kMarkVersion, mark_);
+}
+
+void DiskCheck::AdvanceMark() {
+  turn_.Put(Column::kMeta, Bytes(kMarkKey), NextMark(turn_.Open()));
+}
+
+// A mark that a crash could lose must not be told, or the disk would seem to be an old copy.
+std::uint64_t DiskCheck::MarkAfter(BatchId batch) const {
+  std::uint64_t mark = durable_mark_;
+  for (const auto& [marked, number] : unsynced_marks_) {
+    if (marked <= batch) mark = number;
+  }
+  return mark;
+}
+
+// A batch that asks for no sync holds only rows that a vote has made durable already.
+void DiskCheck::Mark(Output& output, std::uint64_t votes) {
+  while (!unsynced_marks_.empty() && unsynced_marks_.front().first <= turn_.durable()) {
+    durable_mark_ = unsynced_marks_.front().second;
+    unsynced_marks_.pop_front();
+  }
+  if (!begun_ || peers_.empty() || !ring_.Supports(Capability::kBatchMarks)) return;
+  const bool has_news = votes != votes_marked_ || replica_.log().changes() != changes_marked_;
+  if (has_news && !output.defers_sync && !output.writes.writes.empty()) {
+    votes_marked_ = votes;
+    output.writes.writes.push_back({Column::kMeta, Bytes(kMarkKey), NextMark(output.writes.id)});
+  }
+  for (Outgoing& outgoing : output.messages) {
+    Message& message = outgoing.message;
+    if (message.to.role != Role::kNode) continue;
+    const auto peer = peers_.find({message.to.number});
+    if (peer != peers_.end() && peer->second.answered) message.mark = MarkAfter(outgoing.after);
+  }
 }
 
 // Of its dots that are seen here, too: a peer may have died before anybody heard its mark.
@@ -174,7 +212,8 @@ void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor
                       bool has_loaded) {
   const auto peer = peers_.find(from);
   if (peer == peers_.end()) return;
-  DiskKnown known{ask.nonce, IncarnationSeen(from, ask, unlogged), peer->second.mark, true};
+  DiskKnown known{ask.nonce, IncarnationSeen(from, ask, unlogged),
+                  std::max(peer->second.mark, peer->second.heard_mark), true};
   known.has_loaded = {has_loaded};
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     known.empty = known.empty && replica_.log().Seen(key).empty();
@@ -222,7 +261,6 @@ void DiskCheck::Tick(Moment now) {
   if (!begun_) return;
   // A peer that answered late may remember a higher mark of an earlier start.
   const bool outdone = known_mark_ >= mark_;
-  mark_ = std::max(mark_, known_mark_);
   if (outdone || replica_.log().changes() != changes_marked_) AdvanceMark();
   if (turn_.Unless(told_after_) != BatchId{}) return;  // the last one has not left: a full disk
   const IncarnationMark mark{replica_.minter().latest(), mark_};

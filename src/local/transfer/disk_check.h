@@ -1,7 +1,8 @@
 // Is this disk the one the node had, or an older copy, or an empty one?
 //
 //     start ─> ask all peers what they remember ─> all have answered, or a second is over ─> judged
-//     every second, when something was written:  mark 41 ─> durable ─> peers write 41 down
+//     each synced batch of rows or votes:  mark 41 ─> durable ─> every message to a peer carries it
+//     every second:                        the latest mark goes to peers, which write it down
 //
 //     disk         peers remember               so it is
 //     mark 20      mark 41, or an incarnation   an old copy: acknowledged writes are missing
@@ -14,11 +15,13 @@
 // A disk that lacks something must be filled before it counts for reads (rule 9). Peers that did
 // not answer in time are asked again, and a later answer may still reveal that the disk is an old
 // one. So this node forms no quorum of votes or reads with a peer until that peer has answered.
-// A copy cannot be told from a crash by a peer that last heard this node less than about a second
-// after the copy was made. In a large ring each mark goes to four peers, which change every second.
+// A peer can tell a copy from a crash once it has heard this node after a batch that the copy
+// lacks. If it has restarted since, it knows only what it has written down. In a large ring four
+// peers do that, which change every second.
 
 #pragma once
 
+#include <deque>
 #include <map>
 #include <span>
 
@@ -61,7 +64,9 @@ class DiskCheck final : public Part {
   // Whether the peer has yet to say what it remembers of this disk.
   bool Awaits(NodeId peer) const;
   // A message of the peer has come. If it is awaited, it is asked without waiting for the beat.
-  void Heard(Moment now, NodeId peer);
+  void Heard(Moment now, NodeId peer, std::uint64_t mark = 0);
+  // Call this with each turn's output. `votes` counts the promises and votes that were written.
+  void Mark(Output& output, std::uint64_t votes);
 
   // Call this when rows have come back that no peer remembered. They may be of a later incarnation.
   void LookAtOwnDots();
@@ -92,11 +97,15 @@ class DiskCheck final : public Part {
     // What we remember of it.
     std::uint32_t incarnation = 0;
     std::uint64_t mark = 0;
+    std::uint64_t heard_mark = 0;  // A message has carried it. It is not written down.
   };
   void Ask(NodeId peer);
   void AskSilent();
   void Judge(Moment now);
   void AdvanceMark();
+  // Returns the value of the next mark's row, which that batch has to hold.
+  Bytes NextMark(BatchId batch);
+  std::uint64_t MarkAfter(BatchId batch) const;
   std::uint32_t IncarnationSeen(NodeId node, const DiskRequest& ask,
                                 std::span<const Actor> unlogged = {}) const;
 
@@ -111,6 +120,9 @@ class DiskCheck final : public Part {
   std::uint32_t known_incarnation_ = 0;  // as peers remember
   std::uint64_t known_mark_ = 0;
   std::uint64_t mark_ = 0;
+  std::uint64_t durable_mark_ = 0;
+  std::deque<std::pair<BatchId, std::uint64_t>> unsynced_marks_;
+  std::uint64_t votes_marked_ = 0;
   IncarnationMark told_;  // This one was sent last.
   PeerRotation rotation_{ring_.self().number};
   std::uint64_t changes_marked_ = 0;  // the log's, at the last mark
