@@ -51,6 +51,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
                disk_check_, signer, log),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
       log_(log) {
+  MERIDIAN_CHECK(options_.self.role == Role::kNode && options_.topology.Has(options_.self));
   upgrade_.gossip().CarryRecordsOf(admin_log_.gossip());
   loading_.lost_homes().UseRecordsOf(admin_log_.gossip());
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {

@@ -81,6 +81,14 @@ bool Topology::Syncs(NamespaceId id) const {
   return space == nullptr || space->durability == Durability::kSync;
 }
 
+bool Topology::Has(ProcessId process) const {
+  const Region* const region = FindRegion(process.region);
+  if (region == nullptr) return false;
+  return process.role == Role::kNode
+             ? std::ranges::count(region->nodes, NodeId{process.number}, &Node::id) != 0
+             : std::ranges::count(region->gateways, process.number, &Gateway::id) != 0;
+}
+
 std::string Topology::NameOf(ProcessId process) const {
   if (const Region* region = FindRegion(process.region)) {
     if (process.role == Role::kNode) {

@@ -288,6 +288,7 @@ struct Topology {
   // The regions may come in either order. A link that is not listed has the defaults.
   Link LinkBetween(RegionId one, RegionId other) const;
 
+  bool Has(ProcessId process) const;
   // Whether the region serves, drained or not.
   static bool Serves(const Region& region) { return region.state < RegionState::kLeaving; }
   const Placement* FindPlacement(PlacementId id) const;

@@ -60,6 +60,7 @@ GatewayNode::GatewayNode(GatewayOptions options, Log& log)
                if (remote != remotes_.end()) remote->second.Ask(now, message);
              }),
       log_(log) {
+  MERIDIAN_CHECK(options_.self.role == Role::kGateway && options_.topology.Has(options_.self));
   formats_.CarryRecordsOf(admin_log_.gossip());
   FollowRegions();
 }
@@ -185,7 +186,7 @@ void GatewayNode::FromNode(Moment now, const Message& envelope, local::RingMessa
           [&](const local::SeenReport& m) {
             clocks_.OnReport(now, from, m);
             if (view > ring_.view()) return;  // other nodes may make the quorums by now
-            view_.OnReport(node, m, view == ring_.view());
+            view_.OnReport(node, m, view);
             FollowShares(now);
           },
           [&](const local::ReplicateAck& m) {

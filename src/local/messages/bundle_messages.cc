@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/check.h"
 #include "base/tagged_codec.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/sequencer_messages.h"
@@ -24,6 +25,12 @@ bool MayBeBundled(const Bytes& body) {
           number == ForwardGroup::kNumber || number == ForwardedGroup::kNumber ||
           number == VoteCall::kNumber || number == BarrierCall::kNumber ||
           number == Decided::kNumber);
+}
+
+bool HasAddressee(ByteView bundle) {
+  codec::Reader reader(bundle.substr(1));
+  for (std::uint64_t left = reader.Count(); left > 0; --left) reader.Raw(reader.Varint());
+  return !reader.empty();
 }
 
 // A message that later ones may join. The bundle is empty until one has.
@@ -69,7 +76,10 @@ void BundleByPeer(std::vector<Outgoing>& messages) {
 
 void AddressTo(Addressee addressee, Bytes& body) {
   if (addressee.empty()) return;
-  if (Bundle::IsOne(body)) return EncodeTo(body, addressee);
+  if (Bundle::IsOne(body)) {
+    MERIDIAN_CHECK(!HasAddressee(body));
+    return EncodeTo(body, addressee);
+  }
   Bundle bundle{.addressee = addressee};
   bundle.bodies.push_back(std::move(body));
   body = Pack(bundle);

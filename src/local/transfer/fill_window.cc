@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/check.h"
+
 namespace meridian::local {
 namespace {
 
@@ -35,6 +37,7 @@ FillWindow::Request FillWindow::OnRequest(Instant now) {
 }
 
 void FillWindow::OnAnswer(Instant now, const Request& request, std::size_t bytes) {
+  MERIDIAN_CHECK(!request.is_repeated);
   ++answers_;
   has_answer_ = true;
   bytes_ += bytes;

@@ -28,6 +28,7 @@ class FillWindow {
     Instant sent_at{};
     std::uint64_t answers = 0;
     std::uint64_t bytes = 0;
+    bool is_repeated = false;
   };
 
   FillWindow() = default;

@@ -67,7 +67,7 @@ void PageStream::Close() {
 
 FillRequest PageStream::Grant(Instant now, FillWindow& window) {
   const std::uint64_t id = next_id_ + granted_.size();
-  granted_.push_back({window.OnRequest(now), id > highest_id_});
+  granted_.emplace_back(window.OnRequest(now)).is_repeated = id <= highest_id_;
   highest_id_ = std::max(highest_id_, id);
   last_id_ = std::max(last_id_, id);
   if (id == next_id_ && (number_ == 0 || now - last_request_at_ > kCursorTrustedFor))
@@ -78,7 +78,7 @@ FillRequest PageStream::Grant(Instant now, FillWindow& window) {
 
 // The answer may come from either cursor, so the page behind it opens a third.
 FillRequest PageStream::Repeat(Instant now) {
-  granted_.assign(1, {{now}, false});
+  granted_.assign(1, {.sent_at = now, .is_repeated = true});
   FillRequest request = Open(now);
   number_ = 0;
   return request;
@@ -103,7 +103,7 @@ std::optional<std::size_t> PageStream::TakeNext(Instant now, FillWindow& window)
   MERIDIAN_CHECK(range.has_value() == answer.page.has_value());
   const std::size_t bytes = ApproximateBytesOf(answer);
   if (!granted_.empty()) {
-    if (granted_.front().is_first_try) window.OnAnswer(now, granted_.front().request, bytes);
+    if (!granted_.front().is_repeated) window.OnAnswer(now, granted_.front(), bytes);
     granted_.pop_front();
   }
   pass_.Take(replica_, answer, std::move(range));

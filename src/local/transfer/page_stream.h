@@ -36,7 +36,7 @@ class PageStream {
   // Takes back all credit but for the next answer, and returns its request.
   FillRequest Repeat(Instant now);
   // When the next answer was last asked for. Both require that one is under way.
-  Instant asked_at() const { return granted_.front().request.sent_at; }
+  Instant asked_at() const { return granted_.front().sent_at; }
   // Awaits no answer any more. The next request opens the stream again.
   void Close();
 
@@ -53,10 +53,6 @@ class PageStream {
   const FillPass& pass() const { return pass_; }
 
  private:
-  struct Granted {
-    FillWindow::Request request;
-    bool is_first_try = false;
-  };
   FillRequest Open(Instant now);
 
   Replica& replica_;
@@ -66,8 +62,8 @@ class PageStream {
   FillPass pass_;
   ReadGate gate_;
   std::uint64_t next_id_ = 0;
-  std::uint64_t highest_id_ = 0;  // No later one has been asked for.
-  std::deque<Granted> granted_;   // Their ids rise from the next one.
+  std::uint64_t highest_id_ = 0;             // No later one has been asked for.
+  std::deque<FillWindow::Request> granted_;  // Their ids rise from the next one.
   std::map<std::uint64_t, FillRows> arrived_;
   std::uint64_t number_ = 0;  // It is 0 unless the source is believed to have a cursor.
   Instant last_request_at_{};

@@ -149,6 +149,7 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
   const bool is_judged =
       outcome.status == BatchStatus::kDone || outcome.status == BatchStatus::kNotMet;
   if (is_judged && write_.returns_before) {
+    MERIDIAN_CHECK(outcome.before.size() >= (element_.empty() ? 1U : 2U));
     const types::KeyView view = outcome.before.size() > 1 ? ViewWith(outcome.before[1]) : view_;
     answer.values = types::ReadRegister(view, element_, outcome.before.front()).values;
     if (!outcome.result.values.empty()) answer.values = outcome.result.values;
@@ -156,6 +157,7 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
   const bool shows_context = outcome.status == BatchStatus::kDone ||
                              (outcome.status == BatchStatus::kNotMet && write_.returns_before);
   if (!shows_context) return answer;
+  MERIDIAN_CHECK(outcome.after.size() >= (element_.empty() ? 1U : 2U));
   crdt::ContextToken token = outcome.after.front();
   if (outcome.status == BatchStatus::kNotMet && !outcome.result.values.empty())
     token.sum_digest = crdt::DigestOfSum(outcome.result.values.front());

@@ -434,6 +434,11 @@ bool TransactionTallies::MayHaveCells(Kind kind) {
 }
 
 void TransactionTallies::WriteMark(Kind kind, crdt::Version version) {
+  for (const Bytes& element : rows_.WrittenOf(kind)) {
+    if (run_.IsSpoiled() || types::EntryOf(element) != element) continue;
+    types::KeyView view = rows_.ViewOf(kind);
+    MERIDIAN_CHECK(!view.Add(element, rows_.Find(element)));
+  }
   Known& known = Open(kind);
   known.has_written = true;
   if (known.tally) {

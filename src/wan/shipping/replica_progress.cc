@@ -45,7 +45,10 @@ local::FeedOrder ReplicaProgress::OrderFor(NodeId node, Instant now) const {
   return {last.incarnation, last.number, asked_at, {last.had_loaded}};
 }
 
-void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, bool same_view) {
+void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report,
+                               std::optional<std::uint64_t> view) {
+  MERIDIAN_CHECK(view.value_or(0) <= ring_.view());
+  const bool same_view = view.value_or(ring_.view()) == ring_.view();
   const auto known = reports_.find(from);
   const Reports before =
       known == reports_.end()

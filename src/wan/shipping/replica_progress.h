@@ -30,8 +30,9 @@ class ReplicaProgress {
 
   // The order to renew with this node now.
   local::FeedOrder OrderFor(NodeId node, Instant now = {}) const;
-  // `same_view`: of the ring, as this process has it.
-  void OnReport(NodeId from, const local::SeenReport& report, bool same_view = true);
+  // Requires a report of no later view than this process has, which is the default.
+  void OnReport(NodeId from, const local::SeenReport& report,
+                std::optional<std::uint64_t> view = std::nullopt);
   // Every now and then: what was new two advances ago is settled.
   void Advance();
   // The ring has changed: other nodes' reports say what is held.
@@ -66,7 +67,7 @@ class ReplicaProgress {
   // Whether a node that garbage collection waits for is silent, being filled, or keeps hints.
   bool MissesANode() const;
   // What is held, and still will be when the partition has moved. Only this may other regions
-  // believe. Requires that no report was of a later view than this process's.
+  // believe.
   crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key) const;
   // The part of that which these regions have minted.
   crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key,

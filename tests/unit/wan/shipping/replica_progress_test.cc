@@ -174,7 +174,7 @@ TEST_F(ReplicaProgressTest, WhatIsHeldFollowsThePrimariesOfTheView) {
 
 TEST_F(ReplicaProgressTest, ALateReportOfAnEarlierStartTakesNothingBack) {
   view.OnReport({1}, {2, 0, 1, {1}, {{kFirstPartition, Seen(kA, 1, 9)}}, 2000});
-  view.OnReport({1}, {1, 0, 7, {1}, {{kFirstPartition, Seen(kA, 1, 5)}}, 1000}, false);
+  view.OnReport({1}, {1, 0, 7, {1}, {{kFirstPartition, Seen(kA, 1, 5)}}, 1000}, 0);
   EXPECT_EQ(view.Union(kFirstPartition), Seen(kA, 1, 9));
 }
 

@@ -67,7 +67,7 @@ TEST_F(WatermarkTest, WaitsForReportsOfTheViewThatIsInForce) {
   replicas.FollowRing();
   local::SeenReport report{1, 0, 100, {1}, {{kMarked, Seen(kA, 1, 5)}}};
   report.asked_at_us = static_cast<std::uint64_t>(At(2s).monotonic.time_since_epoch().count());
-  for (const std::uint32_t node : {1U, 2U, 3U}) replicas.OnReport({node}, report, false);
+  for (const std::uint32_t node : {1U, 2U, 3U}) replicas.OnReport({node}, report, 0);
   EXPECT_EQ(replicas.AcknowledgedUntil(kMarked), std::nullopt);
   report.number = 101;
   for (const std::uint32_t node : {1U, 2U, 3U}) replicas.OnReport({node}, report);
