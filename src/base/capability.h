@@ -24,6 +24,7 @@ enum class Capability : std::uint8_t {
   kWholeEvictions,      // An eviction ends its key's era, and regions share which keys are used.
   kOneWayCuts,          // A gateway tells its nodes which regions serve without hearing theirs.
   kEarlyAnswers,  // A standby releases its region's answers as soon as it holds their entries.
+  kPrefixes,      // A database may consist of several namespaces, and keys move between them.
   kBatchMarks,    // Messages between nodes carry the mark of their sender's last synced batch.
 };
 
@@ -39,6 +40,7 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kWholeEvictions:
     case Capability::kOneWayCuts:
     case Capability::kEarlyAnswers:
+    case Capability::kPrefixes:
     case Capability::kBatchMarks: return 6;
   }
   return UINT8_MAX;  // No format has a number that is no capability.

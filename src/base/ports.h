@@ -92,6 +92,8 @@ struct Outgoing {
 
 // Names a client's request until it is answered. Chosen by the driver, never reused by it.
 using RequestTag = Id<struct RequestTagTag, std::uint64_t>;
+// Tags from here on are those of requests that a machine makes of itself.
+inline constexpr std::uint64_t kFirstOwnTag = std::uint64_t{0xff} << 56;
 
 // The servers of this process hand over an exchange (api/exchange.h), and leave the body empty.
 struct Request {

@@ -9,8 +9,14 @@ namespace {
 
 using DatabaseNumbers = std::map<NamespaceId, std::uint16_t>;
 
+// It does not make a database, and so always states the number of one.
+bool JoinsDatabase(const Namespace& space) {
+  return !space.prefixes.empty() || space.is_leaving;
+}
+
 // A topology that states no number has the bytes of format 2.
 void LeaveNumbersToOrder(Topology& topology) {
+  if (std::ranges::any_of(topology.namespaces, JoinsDatabase)) return;
   Topology plain = topology;
   for (Namespace& space : plain.namespaces) space.database.reset();
   if (DatabaseNumbersOf(plain) == DatabaseNumbersOf(topology)) {
@@ -31,7 +37,7 @@ std::vector<const Namespace*> DatabasesOf(const Topology& topology) {
     databases[number] = &space;
   };
   for (const Namespace& space : topology.namespaces) {
-    if (space.database) put(*space.database, space);
+    if (space.database && !JoinsDatabase(space)) put(*space.database, space);
   }
   std::size_t unused = 0;
   for (const Namespace& space : topology.namespaces) {
@@ -48,7 +54,22 @@ DatabaseNumbers DatabaseNumbersOf(const Topology& topology) {
   for (std::size_t i = 0; i < databases.size(); ++i) {
     if (databases[i] != nullptr) numbers[databases[i]->id] = static_cast<std::uint16_t>(i);
   }
+  for (const Namespace& space : topology.namespaces) {
+    if (space.database && JoinsDatabase(space)) numbers[space.id] = *space.database;
+  }
   return numbers;
+}
+
+std::vector<KeyRoute> StatedRoutesOf(const Topology& topology) {
+  std::vector<KeyRoute> routes;
+  for (const auto& [id, number] : DatabaseNumbersOf(topology)) {
+    const Namespace& space = *topology.FindNamespace(id);
+    if (space.is_leaving) continue;
+    if (space.prefixes.empty()) routes.push_back({number, {}, id});
+    for (const std::string& prefix : space.prefixes) routes.push_back({number, prefix, id});
+  }
+  std::ranges::sort(routes);
+  return routes;
 }
 
 std::string AdviceForAHome(const Topology& topology, RegionId region) {
@@ -85,7 +106,7 @@ std::string AdviceForAHome(const Topology& topology, RegionId region) {
 void KeepDatabases(const Topology& present, Topology& next) {
   std::set<std::uint16_t> taken;
   for (const Namespace& space : next.namespaces) {
-    if (space.database) taken.insert(*space.database);
+    if (space.database && !JoinsDatabase(space)) taken.insert(*space.database);
   }
   const auto keep = [&](const DatabaseNumbers& numbers) {
     for (Namespace& space : next.namespaces) {

@@ -22,11 +22,13 @@ inline constexpr std::uint16_t kDatabaseMax = 4095;
 // Whether it does what a client of Redis expects: a key has one value, which can be replaced.
 bool ServesRedis(const Namespace& space);
 
-// The namespace of each number; null where there is none. A namespace that has stopped serving
-// Redis keeps its number.
+// The namespace without prefixes of each number; null where there is none. A namespace that has
+// stopped serving Redis keeps its number.
 std::vector<const Namespace*> DatabasesOf(const Topology& topology);
-// The same by namespace.
+// The number of each namespace, also of those that have prefixes or are leaving.
 std::map<NamespaceId, std::uint16_t> DatabaseNumbersOf(const Topology& topology);
+// The routes that the file states, in ascending order. Each database has one for the empty prefix.
+std::vector<KeyRoute> StatedRoutesOf(const Topology& topology);
 
 // Tells a client in this region which database has a home, or else the lines that would add one.
 std::string AdviceForAHome(const Topology& topology, RegionId region);

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "topology/databases.h"
+#include "topology/key_moves.h"
 #include "topology/merge_settings.h"
 #include "topology/placement_holders.h"
 #include "topology/region_change.h"
@@ -102,6 +103,8 @@ PlannedFile PlanFile(const Layout& present, const TopologyFile& file) {
   const Topology& before = present.topology;
   Topology next = file.topology;
   if (next.epoch == Epoch{}) next.epoch = {before.epoch.value + 1};
+  const Epoch stated = next.epoch;
+  if (IsNextEpoch(before, stated)) next.epoch = {before.epoch.value + 1};
   KeepWhatHappened(before, file, next);
   if (!KeepRecords(before, next)) {
     TopologyPlan refused;
@@ -111,11 +114,15 @@ PlannedFile PlanFile(const Layout& present, const TopologyFile& file) {
   }
   TopologyPlan refused;
   refused.refusals = KeepLeavingHolders(before, next);
+  if (refused.refusals.empty()) {
+    KeepMerging(before, next);
+    refused.refusals = PlanKeyMove(before, next);
+  }
   if (!refused.refusals.empty()) {
     refused.changes = Compare(before, next).changes;
     return {std::move(next), std::move(refused)};
   }
-  KeepMerging(before, next);
+  if (next.key_move || stated != next.epoch) next.last_edit = {stated, next.epoch};
   TopologyPlan plan = PlanChange(before, present.tables, next);
   RefuseMissingChoices(before, next, plan);
   JudgeRecords(before, next, plan);
@@ -135,6 +142,8 @@ Topology AsUnderstood(const Topology& file, const Topology& in_force) {
   if (in_force.UsesFormat3() && !KeepRecords(in_force, understood)) return file;
   KeepReleased(in_force, understood);
   KeepMerging(in_force, understood);
+  if (Topology kept = understood; in_force.key_move && PlanKeyMove(in_force, kept).empty())
+    understood = std::move(kept);
   understood.epoch = file.epoch;
   return understood;
 }
@@ -149,6 +158,9 @@ Topology WithoutFormat3(Topology topology) {
   topology.retired.clear();
   topology.global_pubsub = false;
   topology.links.clear();
+  topology.key_move.reset();
+  topology.committed_moves = 0;
+  topology.last_edit.reset();
   topology.redis_sharded = false;
   for (Region& region : topology.regions) {
     region.filled_from = {};
@@ -173,6 +185,8 @@ Topology WithoutFormat3(Topology topology) {
     space.allow_flush = false;
     space.keyspace_events.clear();
     space.merge = Merge::kUnset;
+    space.prefixes.clear();
+    space.is_leaving = false;
   }
   return topology;
 }

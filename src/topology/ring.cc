@@ -8,12 +8,14 @@ namespace meridian::topology {
 Ring::Ring(Topology topology, ProcessId self) : self_(self), view_(1) {
   now_.topology = std::move(topology);
   now_.table = PartitionTable::Build(now_.topology, self.region);
+  routing_ = KeyRouting(now_.topology);
   IndexNodes();
 }
 
 Ring Ring::Unknown(Topology topology, ProcessId self) {
   Ring ring(self);
   ring.now_.topology = std::move(topology);
+  ring.routing_ = KeyRouting(ring.now_.topology);
   ring.IndexNodes();
   return ring;
 }
@@ -27,6 +29,7 @@ void Ring::Adopt(const View& view) {
   stage_ = view.stage;
   format_ = view.format;
   now_ = part_of(view.layout);
+  routing_ = KeyRouting(now_.topology);
   former_.reset();
   if (view.former) former_ = part_of(*view.former);
   joining_ = view.joining;

@@ -17,6 +17,7 @@
 #include "base/ids.h"
 #include "crdt/partition_key.h"
 #include "crdt/row_key.h"
+#include "topology/key_routing.h"
 #include "topology/partition_table.h"
 #include "topology/topology.h"
 #include "topology/view.h"
@@ -47,6 +48,7 @@ class Ring {
   bool Supports(Capability capability) const { return meridian::Supports(format_, capability); }
   Stage stage() const { return stage_; }
   const Topology& topology() const { return now_.topology; }
+  const KeyRouting& routing() const { return routing_; }
   // Null when there was no former one.
   const Topology* former_topology() const { return former_ ? &former_->topology : nullptr; }
   // Who serves reads, and coordinates.
@@ -136,6 +138,7 @@ class Ring {
   Format format_ = kOldestFormat;
   Part now_;
   std::optional<Part> former_;
+  KeyRouting routing_;
   std::vector<PlacementId> joining_;
   Epoch removed_;
   std::vector<NodeId> left_out_;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "topology/databases.h"
+
 namespace meridian::topology {
 namespace {
 
@@ -79,6 +81,35 @@ const Namespace* Topology::FindNamespace(const std::string& name) const {
 bool Topology::Syncs(NamespaceId id) const {
   const Namespace* space = FindNamespace(id);
   return space == nullptr || space->durability == Durability::kSync;
+}
+
+bool Topology::HasKeyRoutes() const {
+  const auto has_route = [](const Namespace& space) {
+    return !space.prefixes.empty() || space.is_leaving;
+  };
+  return key_move || committed_moves != 0 || last_edit ||
+         std::ranges::any_of(namespaces, has_route);
+}
+
+bool Topology::HasSoundKeyRoutes() const {
+  const auto is_numbered = [](const Namespace& space) {
+    return space.database ? *space.database <= kDatabaseMax : space.prefixes.empty();
+  };
+  if (!std::ranges::all_of(namespaces, is_numbered)) return false;
+  const std::vector<KeyRoute> stated = StatedRoutesOf(*this);
+  const auto has_rest = [](const std::vector<KeyRoute>& routes, std::uint16_t database) {
+    return std::ranges::any_of(routes, [&](const KeyRoute& route) {
+      return route.database == database && route.prefix.empty();
+    });
+  };
+  const auto is_beside_rest = [&](const Namespace& space) {
+    return space.prefixes.empty() || has_rest(stated, space.database.value_or(0));
+  };
+  if (!std::ranges::all_of(namespaces, is_beside_rest)) return false;
+  return !key_move || std::ranges::all_of(key_move->former, [&](const KeyRoute& route) {
+    return FindNamespace(route.space) != nullptr && has_rest(key_move->former, route.database) &&
+           has_rest(stated, route.database);
+  });
 }
 
 bool Topology::Has(ProcessId process) const {

@@ -205,6 +205,10 @@ struct Namespace {
   std::string keyspace_events = {};  // These are the letters of Redis' notify-keyspace-events.
   ReadLevel read_level = ReadLevel::kLocalQuorum;  // This is the default of its Redis clients.
   Merge merge = Merge::kUnset;
+  // With any, it has only the keys of its database that begin so. They ascend.
+  std::vector<std::string> prefixes = {};
+  // The file no longer has it, and the system keeps it until its keys have moved.
+  bool is_leaving = false;
 
   bool UsesFormat3() const {
     return write_level != WriteLevel::kLocalQuorum || file_id != NamespaceId{} ||
@@ -252,6 +256,48 @@ struct Link {
   }
 };
 
+// The keys of the database that begin with the prefix, and with no longer one, are in the
+// namespace.
+struct KeyRoute {
+  std::uint16_t database = 0;
+  std::string prefix;
+  NamespaceId space;
+
+  friend auto operator<=>(const KeyRoute&, const KeyRoute&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(database, prefix, space);
+  }
+};
+
+// Keys on their way to the namespaces that the file gives them (topology/key_moves.h).
+struct KeyMove {
+  enum class Stage : std::uint8_t { kCopying, kHolding, kErasing };
+
+  Stage stage = Stage::kCopying;
+  // All routes of the databases that change. Until the stage of erasing, these serve.
+  std::vector<KeyRoute> former;
+  std::uint64_t mover = 0;  // This names the start of the node that drives it, or is 0.
+  std::uint64_t term = 0;   // The move last changed in this epoch. The mover's writes name it.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(stage, former, mover, term);
+    codec::Require(stage <= Stage::kErasing, "unknown stage of a move");
+  }
+};
+
+// A move takes epochs of its own, which must not make the operator's next file seem outdated.
+struct LastEdit {
+  Epoch stated;   // The file had this epoch.
+  Epoch applied;  // It became this one.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(stated, applied);
+  }
+};
+
 struct Topology {
   std::string system;           // its name, by which disks and processes of another one are refused
   Epoch epoch{1};               // 0: a file that leaves it out
@@ -275,6 +321,10 @@ struct Topology {
   bool redis_sharded = false;
   // It was read from a file that has no `pubsub`. This is not encoded.
   bool omits_pubsub = false;
+  // The system keeps these three; no file has them.
+  std::optional<KeyMove> key_move = {};
+  std::uint32_t committed_moves = 0;
+  std::optional<LastEdit> last_edit = {};
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
@@ -321,6 +371,8 @@ struct Topology {
   bool HasReadLevels() const;
   // Whether any namespace has a `merge`, which came with release 0.6.
   bool HasMerging() const;
+  // Whether it has prefixes, or keys have ever moved. Those came with release 0.6 too.
+  bool HasKeyRoutes() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -331,25 +383,38 @@ struct Topology {
     constexpr unsigned kOfDiscovery = 1U << 11;
     constexpr unsigned kOfReadLevels = 1U << 12;
     constexpr unsigned kOfMerging = 1U << 13;
+    constexpr unsigned kOfKeyRoutes = 1U << 14;
     unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) +
                     (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U) +
                     (HasDiscovery() ? kOfDiscovery : 0U) + (HasReadLevels() ? kOfReadLevels : 0U) +
-                    (HasMerging() ? kOfMerging : 0U);
+                    (HasMerging() ? kOfMerging : 0U) + (HasKeyRoutes() ? kOfKeyRoutes : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfMerging, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfKeyRoutes, "too many partitions");
     if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
     if ((bits & kOfLinks) != 0) SerializeLinks(archive);
     if ((bits & kOfCaches) != 0) SerializeCaches(archive);
     if ((bits & kOfDiscovery) != 0) SerializeDiscovery(archive);
     if ((bits & kOfReadLevels) != 0) SerializeReadLevels(archive);
     if ((bits & kOfMerging) != 0) SerializeMerging(archive);
+    if ((bits & kOfKeyRoutes) != 0) SerializeKeyRoutes(archive);
   }
 
  private:
+  // Whether each key of each database has one namespace, before and after a move.
+  bool HasSoundKeyRoutes() const;
+  template <class Archive>
+  void SerializeKeyRoutes(Archive& archive) {
+    for (Namespace& space : namespaces) archive(space.prefixes, space.is_leaving);
+    archive(key_move, committed_moves, last_edit);
+    codec::Require(HasKeyRoutes(), "a mark without fields");
+    if constexpr (Archive::is_loading::value) {
+      codec::Require(HasSoundKeyRoutes(), "keys without a namespace");
+    }
+  }
   template <class Archive>
   void SerializeMerging(Archive& archive) {
     for (Namespace& space : namespaces) {

@@ -5,6 +5,7 @@
 
 #include "topology/cache_settings.h"
 #include "topology/databases.h"
+#include "topology/key_moves.h"
 #include "topology/links.h"
 #include "topology/merge_settings.h"
 #include "topology/size_settings.h"
@@ -337,6 +338,8 @@ void CompareDatabases(const Topology& present, const Topology& next, TopologyPla
     const Namespace* is = after[number];
     const Namespace* was = number < before.size() ? before[number] : nullptr;
     if (is == nullptr || !ServesRedis(*is) || (was != nullptr && was->id == is->id)) continue;
+    const auto is_of_it = [&](const KeyRoute& route) { return route.database == number; };
+    if (next.key_move && std::ranges::any_of(next.key_move->former, is_of_it)) continue;
     const std::string what =
         "namespace " + is->name + " is Redis database " + std::to_string(number);
     const auto had = numbers.find(is->id);
@@ -405,7 +408,8 @@ void CompareNamespaces(const Topology& present, const Topology& next, TopologyPl
           plan.changes.push_back("namespace " + is.name + " has another placement");
           plan.refusals.push_back("namespace " + is.name +
                                   " would change its placement, and its rows stay where they are; "
-                                  "add a namespace and copy");
+                                  "add a namespace and copy. A Redis database moves by itself if a "
+                                  "namespace with another name and id replaces this one");
         }
         if (was.policy != is.policy) {
           plan.changes.push_back("namespace " + is.name + " has another policy");
@@ -487,6 +491,7 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   CompareNamespaces(present, next, plan);
   CompareDatabases(present, next, plan);
   CompareMerging(present, next, plan);
+  CompareKeyRoutes(present, next, plan);
 }
 
 // Whose copies of one partition go to whom, in the order of the lists.

@@ -15,6 +15,7 @@
 #include "topology/home_settings.h"
 #include "topology/link_settings.h"
 #include "topology/merge_settings.h"
+#include "topology/prefix_settings.h"
 #include "topology/size_settings.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
@@ -98,6 +99,7 @@ class Reader {
     SortById(topology_.regions);
     SortById(topology_.placements);
     SortById(topology_.namespaces);
+    CheckPrefixes(top);
     return {std::move(topology_), std::move(with_state_), std::move(with_away_),
             std::move(in_ranges_)};
   }
@@ -363,8 +365,9 @@ class Reader {
     }
     CheckTypeOfFormat1(map);
     const bool is_in_home = found != topology_.placements.end() && found->IsHome();
-    space.policy = static_cast<Policy>(
-        map.Choice("policy", {"siblings", "lww"}, is_range || is_in_home ? 1 : 0));
+    const bool is_for_redis = is_range || is_in_home || map.Find("prefixes") != nullptr;
+    space.policy =
+        static_cast<Policy>(map.Choice("policy", {"siblings", "lww"}, is_for_redis ? 1 : 0));
     space.durability = static_cast<Durability>(map.Choice("durability", {"sync", "os"}, 0));
     space.grow_only = map.Choice("grow_only", {"false", "true"}, 0) == 1;
     space.changes_s = map.Seconds("changes");
@@ -379,6 +382,8 @@ class Reader {
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));
     }
+    ReadPrefixes(map, space);
+    if (!space.prefixes.empty()) prefix_lines_[space.name] = map.LineOf("prefixes");
   }
 
   void AddNamespace(YamlMap& map, Namespace space, const std::string& owner = "") {
@@ -387,7 +392,7 @@ class Reader {
       Claim(map, map.LineOf("id"), "id " + std::to_string(space.id.value) + " of a namespace",
             owner);
     }
-    if (space.database) {
+    if (space.database && map.Find("prefixes") == nullptr) {
       Claim(map, map.LineOf("database"), "database " + std::to_string(*space.database), owner);
     }
     topology_.namespaces.push_back(std::move(space));
@@ -419,6 +424,14 @@ class Reader {
         AddNamespace(map, space, space.name);
         in_ranges_.insert(number);
       }
+    }
+  }
+
+  void CheckPrefixes(YamlMap& top) {
+    if (!mistakes_.empty()) return;
+    for (const auto& [name, line] : prefix_lines_) {
+      const std::string why = ObjectionToPrefixes(topology_, *topology_.FindNamespace(name));
+      if (!why.empty()) return top.Complain(line, why);
     }
   }
 
@@ -503,6 +516,7 @@ class Reader {
   std::set<RegionId> with_state_;
   std::set<RegionId> with_away_;
   std::set<std::uint16_t> in_ranges_;
+  std::map<std::string, int> prefix_lines_;
   std::set<std::string> vacant_;  // These placements say `replicas: {}`.
   Merge merge_ = Merge::kUnset;   // This is the default of the namespaces.
   std::size_t nodes_ = 0;

@@ -6,6 +6,7 @@
 #include "topology/cache_settings.h"
 #include "topology/links.h"
 #include "topology/merge_settings.h"
+#include "topology/prefix_settings.h"
 
 namespace meridian::topology {
 namespace {
@@ -160,7 +161,8 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.keyspace_events.empty()
               ? ""
               : ", notify_keyspace_events: \"" + space.keyspace_events + '"') +
-         (space.database ? ", database: " + Text(*space.database) : "") + "}\n";
+         (space.database ? ", database: " + Text(*space.database) : "") + PrefixesText(space) +
+         "}\n";
 }
 
 std::string BudgetText(const Limits& limits) {
@@ -193,7 +195,9 @@ std::string FileText(const Topology& topology, FileUse use) {
     text += PlacementText(topology, placement);
   }
   text += "namespaces:\n";
-  for (const Namespace& space : topology.namespaces) text += NamespaceText(topology, space);
+  for (const Namespace& space : topology.namespaces) {
+    if (!space.is_leaving) text += NamespaceText(topology, space);
+  }
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
          ", value_bytes: " + Text(topology.limits.value_bytes) + BudgetText(topology.limits) +
          "}\n" + CorsText(topology.cors) + ClusterText(topology) + PubSubText(topology);

@@ -5,6 +5,7 @@
 #include "topology/stored_ids.h"
 
 #include "base/capability.h"
+#include "topology/key_moves.h"
 #include "topology/links.h"
 #include "topology/merge_settings.h"
 #include "topology/placement_holders.h"
@@ -143,7 +144,10 @@ Layout PresentLayout(const View& view) {
   Layout present = ServingLayout(view);
   present.topology.epoch = view.layout.epoch();
   present.topology.decided_by = view.layout.topology.decided_by;
-  if (view.stage == Stage::kStaging) TakeRegionsOver(view.layout, present);
+  if (view.stage == Stage::kStaging) {
+    TakeRegionsOver(view.layout, present);
+    KeepKeyMove(view.layout.topology, present.topology);
+  }
   if (!Supports(view.format, Capability::kChosenIds) && !view.layout.topology.UsesFormat3())
     return present;
   // A namespace that came with a change that is given up may have rows already. One that went with

@@ -7,6 +7,7 @@
 #include "base/capability.h"
 #include "base/fail_stop.h"
 #include "local/messages/view_messages.h"
+#include "topology/key_moves.h"
 #include "topology/merge_settings.h"
 #include "topology/merged_databases.h"
 #include "topology/next_topology.h"
@@ -43,6 +44,8 @@ const char* UnmetFormatNeed(Format format, const topology::Topology& present,
                             const topology::Topology& wanted) {
   if (!Supports(format, Capability::kMergeChoice) && wanted.HasMerging() && !present.HasMerging())
     return "`merge` needs format 6";
+  if (!Supports(format, Capability::kPrefixes) && wanted.HasKeyRoutes() && !present.HasKeyRoutes())
+    return "`prefixes` and moves of keys need format 6";
   return nullptr;
 }
 
@@ -488,7 +491,7 @@ bool ViewChange::CanChange(RequestTag tag, std::uint64_t epoch) {
   if (!paxos_.IsVoter())
     return refuse(api::Status::kUnavailable, "this node has no vote; ask another");
   const std::uint64_t next = view_.layout.epoch().value + 1;
-  if (epoch != next) {
+  if (!IsNextEpoch(ring_.topology(), {epoch})) {
     return refuse(api::Status::kConflict, "the ring is at epoch " + std::to_string(next - 1) +
                                               "; version " + std::to_string(next) +
                                               " is next, not " + std::to_string(epoch) +

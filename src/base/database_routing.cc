@@ -1,0 +1,52 @@
+#include "base/database_routing.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "base/printable.h"
+
+namespace meridian {
+namespace {
+
+constexpr ByteView kWrongNamespace = "wrong namespace: ";
+constexpr std::size_t kQuotedKeyBytes = 64;
+
+}  // namespace
+
+PrefixMap::PrefixMap(const std::map<Bytes, NamespaceId>& owners) {
+  MERIDIAN_CHECK(owners.contains({}));
+  for (const auto& [prefix, space] : owners) {
+    std::size_t parent = std::max<std::size_t>(prefixes_.size(), 1) - 1;
+    while (parent != 0 && !prefix.starts_with(prefixes_[parent].prefix))
+      parent = prefixes_[parent].parent;
+    prefixes_.push_back({prefix, space, parent});
+  }
+}
+
+// Every prefix of the key is also one of the last entry that does not come after the key.
+NamespaceId PrefixMap::Find(ByteView key) const {
+  const auto precedes = [](ByteView sought, const Owned& owned) { return sought < owned.prefix; };
+  const Owned* owned = &*(std::upper_bound(prefixes_.begin(), prefixes_.end(), key, precedes) - 1);
+  while (!key.starts_with(owned->prefix)) owned = &prefixes_[owned->parent];
+  return owned->space;
+}
+
+std::string DatabaseRouting::WhyNotIn(NamespaceId space, ByteView key) const {
+  if (is_held && IsMoving(key)) return std::string(kHeldForMove);
+  const NamespaceId server = ServerOf(key);
+  if (server == space) return {};
+  return std::string(kWrongNamespace) + "key " + QuotedKey(key) + " belongs to namespace '" +
+         names.at(server) + "', and not to '" + names.at(space) + "'";
+}
+
+Misrouting MisroutingIn(ByteView refusal) {
+  if (refusal.starts_with(kHeldForMove)) return Misrouting::kHeld;
+  return refusal.starts_with(kWrongNamespace) ? Misrouting::kElsewhere : Misrouting::kNone;
+}
+
+std::string QuotedKey(ByteView key) {
+  return '\'' + Printable(key.substr(0, kQuotedKeyBytes)) +
+         (key.size() > kQuotedKeyBytes ? "...'" : "'");
+}
+
+}  // namespace meridian
