@@ -38,7 +38,7 @@ meridian_library(types    meridian_crdt meridian_base)
 meridian_library(homelog  meridian_base)
 meridian_library(topology meridian_crdt meridian_base third_party_yaml)
 meridian_library(api      meridian_topology meridian_crdt meridian_base)
-meridian_library(redis    meridian_api meridian_types meridian_base third_party_lua
+meridian_library(redis    meridian_api meridian_topology meridian_types meridian_base third_party_lua
                           third_party_mpack third_party_openssl)
 meridian_library(local    meridian_api meridian_topology meridian_types meridian_crdt meridian_base
                           third_party_json)

@@ -33,6 +33,7 @@
 #include "node/ring_node.h"
 #include "node/standbys/home_logs.h"
 #include "node/status/cluster_map.h"
+#include "redis/jobs/key_copier.h"
 #include "redis/program.h"
 #include "topology/databases.h"
 #include "usage_error.h"
@@ -125,6 +126,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
   options.line_beat = options.stable_cut.interval / 2;
   options.interpreter = redis::ProgramInterpreter(ScriptClock);
+  options.make_copier = redis::MakeKeyCopier;
   options.cpu_clock = [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); };
   options.hints.bytes_max = arguments.hints_mb << 20;
   const io::MemoryPlan plan = io::PlanMemory(arguments.memory_bytes);

@@ -25,7 +25,7 @@ LAYERS = {
     "homelog": ["base"],
     "topology": ["crdt", "base"],
     "api": ["topology", "crdt", "base"],
-    "redis": ["api", "types", "base"],
+    "redis": ["api", "topology", "types", "base"],
     "local": ["api", "topology", "types", "crdt", "base"],
     "wan": ["local", "api", "topology", "crdt", "base"],
     "node": ["wan", "local", "api", "topology", "types", "homelog", "crdt", "base"],

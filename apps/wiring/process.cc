@@ -16,6 +16,7 @@
 #include "io/process/files.h"
 #include "io/process/signals.h"
 #include "io/security/certificate.h"
+#include "redis/databases.h"
 #include "topology/databases.h"
 #include "topology/merged_databases.h"
 #include "topology/size_settings.h"
@@ -81,46 +82,6 @@ std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
     names[process] = former->NameOf(process);  // it leaves
   }
   return names;
-}
-
-// While the number of replicas changes, a partition may still have the former one.
-unsigned WriteQuorumOf(const topology::Ring& ring, const topology::Namespace& space) {
-  std::optional<std::uint32_t> fewest;
-  for (const topology::Topology* const topology : {&ring.topology(), ring.former_topology()}) {
-    const auto* const placement = topology ? topology->FindPlacement(space.placement) : nullptr;
-    if (placement == nullptr) continue;
-    const RegionId region = placement->IsHome() ? placement->home : ring.self().region;
-    if (!placement->replicas.contains(region)) continue;
-    const std::uint32_t replicas = placement->replicas.at(region);
-    fewest = std::min(fewest.value_or(replicas), replicas);
-  }
-  return fewest.value_or(1) / 2 + 1;
-}
-
-// By number. One that no namespace serves has no name.
-std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
-  std::vector<redis::Database> databases;
-  for (const topology::Namespace* space : DatabasesOf(ring.topology())) {
-    databases.emplace_back();
-    if (space == nullptr || !ServesRedis(*space)) continue;
-    const bool is_home = ring.topology().HomeOf(*space) != nullptr;
-    databases.back() = {space->name,
-                        space->placement.value,
-                        space->linearizable,
-                        space->allow_flush,
-                        space->write_level == topology::WriteLevel::kGlobalQuorum,
-                        ring.topology().partition_bits,
-                        WriteQuorumOf(ring, *space),
-                        is_home,
-                        is_home || ring.topology().global_pubsub,
-                        space->keyspace_events,
-                        ring.topology().FindPlacement(space->placement)->evict_above,
-                        ring.topology().redis_sharded,
-                        ring.topology().Syncs(space->id),
-                        space->read_level == topology::ReadLevel::kOne,
-                        MergeRulesOf(ring.topology(), *space, ring.format())};
-  }
-  return databases;
 }
 
 // The ZeroMQ ports do not tell whom they have refused, and a node without its peers is of no use.
@@ -262,7 +223,7 @@ void Process::FollowFormat(const local::FormatGossip& formats) {
 
 void Process::PublishView(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
-  served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring),
+  served_view_.Set({redis::DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring),
                     AdviceForAHome(topology, ring.self().region),
                     api::WitnessesFor(topology, ring.self().region),
                     api::LimitsIn(ring, memory_bytes_)});

@@ -52,18 +52,23 @@ struct RequestOptions {
   // In a Redis database, a value and the increments beside it are read and written as one number.
   // A restore, and a reader that adds them up itself, asks for one of the two alone.
   bool keeps_halves_apart = false;
+  // Unless this is 0, the request is that of a move of keys in this term (topology/key_moves.h). It
+  // may read any copy of a key, and write those that are not served.
+  std::uint64_t move_term = 0;
 
   template <class Archive>
   void save(Archive& archive) const {
-    const auto flags =
-        static_cast<std::uint8_t>((sloppy ? 1U : 0U) | (keeps_halves_apart ? 2U : 0U));
+    const auto flags = static_cast<std::uint8_t>(
+        (sloppy ? 1U : 0U) | (keeps_halves_apart ? 2U : 0U) | (move_term != 0 ? 4U : 0U));
     archive(level, replicas, timeout_ms, flags, begin_by_us, session);
+    if (move_term != 0) archive(move_term);
   }
   template <class Archive>
   void load(Archive& archive) {
     std::uint8_t flags = 0;
     archive(level, replicas, timeout_ms, flags, begin_by_us, session);
-    codec::Require(flags < 4, "unknown option");
+    if ((flags & 4U) != 0) archive(move_term);
+    codec::Require(flags < 8 && ((flags & 4U) != 0) == (move_term != 0), "unknown option");
     sloppy = (flags & 1U) != 0;
     keeps_halves_apart = (flags & 2U) != 0;
   }
@@ -294,6 +299,8 @@ struct ListKeys {
   Bytes after;  // `next` of the page before; empty: the first page
   std::uint32_t limit = 1000;
   std::uint32_t timeout_ms = 0;  // 0: the node's default
+  // It also lists the copies that a move keeps there. This is not encoded.
+  bool shows_copies = false;
 
   template <class Archive>
   void serialize(Archive& archive) {

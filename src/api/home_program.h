@@ -35,6 +35,10 @@ struct HomeUnitResult {
   bool is_aborted = false;               // A watched key has changed.
   std::vector<HomeMessage> messages{};
 
+  // The unit has used a key that the namespace does not serve, and its one reply says so.
+  static HomeUnitResult Misrouted(Bytes why) { return {{std::move(why)}, {}, true}; }
+  bool IsMisrouted() const { return is_aborted && !replies.empty(); }
+
   template <class Archive>
   void serialize(Archive& archive) {
     archive(replies, digests, is_aborted, messages);

@@ -47,6 +47,7 @@ enum class HomeTask : std::uint8_t {
   kReturnPops,  // It puts back what has been owed for too long.
   // A probe goes on waiting, without its words. The cursor is the number of that probe's result.
   kRenew,
+  kListOwed,  // Lists the keys of the pops that may yet be put back, from the cursor on.
 };
 
 struct Program {
@@ -69,7 +70,7 @@ struct Program {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor, audited_flushes);
-    codec::Require(task <= HomeTask::kRenew, "unknown task");
+    codec::Require(task <= HomeTask::kListOwed, "unknown task");
   }
 };
 

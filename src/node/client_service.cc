@@ -13,6 +13,7 @@
 #include "local/hints/stand_ins.h"
 #include "node/eviction/evictor.h"
 #include "node/requests/emptied_keys.h"
+#include "node/requests/key_routes.h"
 
 namespace meridian::node {
 namespace {
@@ -50,6 +51,7 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
                  }),
       homes_(
           {options, ring, turn, log, coordinator, ordering, liveness, loading, forwarder_, tickets_,
+           tracker_,
            [this](Moment now, const HomeOrigin& origin, api::KeyCommand command) {
              Admit(now, {origin}, std::move(command), std::nullopt);
            },
@@ -158,8 +160,12 @@ void ClientService::ReadChanged(Moment now, ChangeFeed::Ended ended) {
   ChangeFeed::Reads reads = changes_.ReadsOf(ended.space, *page);
   batches_.Begin(at.batch, ended.tag, 1 + reads.commands.size(), reads.revise);
   AnswerTo(at, Encode(*page), turn_.Barrier());
-  for (api::KeyCommand& read : reads.commands)
+  for (api::KeyCommand& read : reads.commands) {
+    // A feed tells of all that its namespace stores, or it would miss the keys that move there.
+    if (!ring_.routing().databases().empty())
+      api::OnKeyOf(read).options.move_term = ring_.topology().epoch.value;
     batches_.Queue({at.batch, ++at.place, std::move(read), now.monotonic});
+  }
 }
 
 void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) {
@@ -290,6 +296,7 @@ void ClientService::Assign(Moment now, Waiting&& waiting, KeyRequest& request,
   const Duration timeout = std::min(TimeoutOf(request.command), left.value_or(Duration::max()));
   waiting.deadline = now.monotonic + timeout;
   waiting.shown = ShownTo(request.command);
+  if (waiting.view == 0 && !api::HasHomeTicket(request.command)) waiting.view = ring_.view();
   const std::uint64_t id = tickets_.Next();
   requests_.emplace_hint(requests_.end(), id, std::move(waiting));
   runs ? Run(now, id, std::move(request)) : Forward(now, id, std::move(request), route);
@@ -306,6 +313,12 @@ void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest&& request, 
 
 void ClientService::Run(Moment now, std::uint64_t id, KeyRequest&& request) {
   Waiting& waiting = requests_.at(id);
+  // A step is judged with each key that it opens.
+  if (api::WriteIn<api::Transact>(request.command) == nullptr) {
+    const auto refusal = ObjectionToRoute(ring_, request.row.space, request.row.key,
+                                          request.options(), api::CanChangeData(request.command));
+    if (refusal) return Finish(id, *refusal);
+  }
   if (const auto refusal = RoomObjection(ring_, ShortageOf(request), request.command))
     return Finish(id, *refusal);
   if (api::CanChangeData(request.command) && FollowStall(now)) {
@@ -484,7 +497,14 @@ void ClientService::EndForwarded(Moment now) {
   }
 }
 
+bool ClientService::HasRequestBefore(std::uint64_t view) const {
+  return std::ranges::any_of(requests_, [view](const auto& request) {
+    return request.second.view != 0 && request.second.view < view;
+  });
+}
+
 void ClientService::FollowView(Moment now) {
+  if (tracker_.FollowView()) homes_.RecallWaiters(now.monotonic);
   counter_.FollowView(now);
   homes_.FollowView();
   evictor_->FollowView();

@@ -34,6 +34,7 @@
 #include "node/listings/change_feed.h"
 #include "node/listings/key_counter.h"
 #include "node/listings/key_lister.h"
+#include "node/moves/change_tracker.h"
 #include "node/ordered_requests.h"
 #include "node/region_loading.h"
 #include "node/requests/batches.h"
@@ -111,6 +112,9 @@ class ClientService final : public local::Part {
   }
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   HomeService& homes() { return homes_; }
+  ChangeTracker& tracker() { return tracker_; }
+  // Whether a request on merged data that came in an earlier view has yet to end.
+  bool HasRequestBefore(std::uint64_t view) const;
   void FollowView(Moment now) override;
   void OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) override {
     nearest_.OnPrefetched(ids);
@@ -172,6 +176,7 @@ class ClientService final : public local::Part {
     local::NeededDots needs{};  // A peer has sent these with a nearest read.
     NearestReads::Attempt nearest{};
     std::unique_ptr<crdt::RowKey> removed{};  // This entry may be the last one of its key.
+    std::uint64_t view = 0;                   // A request on merged data has come in this one.
   };
   // What needs more of another region than can be read of it row by row, until that is here.
   struct Delayed {
@@ -265,6 +270,7 @@ class ClientService final : public local::Part {
   Forwarder forwarder_;
   Tickets tickets_;
   RowRequests rows_{ring_, coordinator_, tickets_};
+  ChangeTracker tracker_{ring_, coordinator_.replica(), options_.chance};
   HomeService homes_;
   OrderedRequests ordered_{options_, ring_, ordering_, homes_, signer_};
   // It is behind a pointer, so that the users of a node need not compile its header.

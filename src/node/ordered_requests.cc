@@ -43,7 +43,7 @@ local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact step,
       std::move(step), *ring_.topology().FindNamespace(key.space), ring_, options_,
       {homes_.logs().MemberFor(now, key.placement),
        reads_backup ? homes_.journals().Open(now.monotonic, key.placement) : nullptr,
-       homes_.awaited(), homes_.watched(), shortage, now.monotonic});
+       homes_.awaited(), homes_.watched(), homes_.changes(), shortage, now.monotonic});
 }
 
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {

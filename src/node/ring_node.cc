@@ -23,6 +23,7 @@ constexpr Duration kOpenVotePatience = std::chrono::seconds(3);
 
 RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& signer, Log& log)
     : options_(std::move(options)),
+      log_(log),
       ring_(local::ViewChange::RingAtStart(options_.topology, options_.self, disk,
                                            options_.view_change)),
       turn_(options_.self, disk),
@@ -49,8 +50,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       loading_(ring_, turn_, log, upgrade_.gossip(), liveness_, options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
                disk_check_, signer, log),
-      admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
-      log_(log) {
+      admin_log_(ring_, turn_, log, options_.chance, options_.gauge) {
   MERIDIAN_CHECK(options_.self.role == Role::kNode && options_.topology.Has(options_.self));
   upgrade_.gossip().CarryRecordsOf(admin_log_.gossip());
   loading_.lost_homes().UseRecordsOf(admin_log_.gossip());
@@ -88,6 +88,8 @@ void RingNode::Start(Moment now) {
 
 void RingNode::Open(Moment now) {
   is_open_ = true;
+  clients_.tracker().FollowView();
+  moves_.FollowView(now);
   partition_handoff_.Load();
   replica_.trees().OpenJournal();
   replica_.Start();
@@ -492,6 +494,7 @@ Output RingNode::TakeOutput() {
   local::BundleByPeer(output.messages);
   AddressRows(ring_, liveness_, output.messages);
   disk_check_.Mark(output, ordering_.voter().changes());
+  moves_.TakeAnswers(output.replies);
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =
       std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {

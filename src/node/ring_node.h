@@ -51,6 +51,7 @@
 #include "node/broadcasts.h"
 #include "node/client_service.h"
 #include "node/message_intake.h"
+#include "node/moves/move_service.h"
 #include "node/region_loading.h"
 #include "node/request_meter.h"
 #include "node/requests/machine_options.h"
@@ -160,6 +161,7 @@ class RingNode final : public Machine {
   void FollowHealth(Moment now);
 
   RingNodeOptions options_;
+  Log& log_;
   topology::Ring ring_;
   Turn turn_;
   local::ViewChange view_change_;
@@ -210,29 +212,50 @@ class RingNode final : public Machine {
   RegionLoading loading_;
   ClientService clients_;
   Broadcasts broadcasts_{ring_, turn_, liveness_, options_.chance};
+  MoveService moves_{{ring_, turn_, log_, options_, view_change_, liveness_, replica_, hints_,
+                      clients_,
+                      [this] { return coordinator_.IsReady() && !loading_.IsLoading(); }}};
   RequestMeter meter_;
   RegionReadiness region_readiness_;
   local::AdminLog admin_log_;
   // Each event goes through them in this order: what is held here, then who serves from it.
-  const std::vector<local::Part*> parts_{&disk_check_,      &partition_handoff_,
-                                         &pages_,           &receiver_,
-                                         &sender_,          &bootstrap_,
-                                         &catch_up_,        &detector_,
-                                         &coordinator_,     &ordering_,
-                                         &clients_,         &handoff_,
-                                         &audit_,           &view_change_,
-                                         &meter_,           &trimmer_,
-                                         &stable_cut_,      &loser_sweeper_,
-                                         &broadcasts_,      &refill_,
-                                         &budget_,          &lines_,
-                                         &type_sweeper_,    &timer_sweeper_,
-                                         &marked_counters_, &replica_.summaries(),
-                                         &replica_.keys(),  &journal_,
-                                         &backups_,         &replica_.verifier(),
-                                         &upgrade_,         &loading_,
-                                         &dead_nodes_,      &clearance_,
-                                         &admin_log_,       &replica_.minter().incarnations()};
-  Log& log_;
+  const std::vector<local::Part*> parts_{&disk_check_,
+                                         &partition_handoff_,
+                                         &pages_,
+                                         &receiver_,
+                                         &sender_,
+                                         &bootstrap_,
+                                         &catch_up_,
+                                         &detector_,
+                                         &coordinator_,
+                                         &ordering_,
+                                         &clients_,
+                                         &handoff_,
+                                         &audit_,
+                                         &view_change_,
+                                         &meter_,
+                                         &trimmer_,
+                                         &stable_cut_,
+                                         &loser_sweeper_,
+                                         &broadcasts_,
+                                         &refill_,
+                                         &budget_,
+                                         &lines_,
+                                         &type_sweeper_,
+                                         &timer_sweeper_,
+                                         &marked_counters_,
+                                         &replica_.summaries(),
+                                         &replica_.keys(),
+                                         &journal_,
+                                         &backups_,
+                                         &replica_.verifier(),
+                                         &upgrade_,
+                                         &loading_,
+                                         &dead_nodes_,
+                                         &clearance_,
+                                         &admin_log_,
+                                         &replica_.minter().incarnations(),
+                                         &moves_};
   Moment now_;            // of the latest event
   bool is_open_ = false;  // The disk is not touched before.
   bool begun_ = false;

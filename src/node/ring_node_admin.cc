@@ -161,7 +161,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           },
           [&](const api::GetTopology&) {
             show(TopologyJson(ring_, view_change_, bootstrap_.figures(), receiver_.Progress(now_),
-                              partition_handoff_.partitions()));
+                              partition_handoff_.partitions(), moves_.progress()));
           },
           [&](const api::GetPartitionSizes& m) {
             turn_.prefetches().AllowBlocking();

@@ -204,6 +204,8 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
         bootstrap_.OnRootDigestRequest(node, m, begun_);
       },
       [=, this](const local::RootDigest& m) { bootstrap_.OnRootDigest(now, m); },
+      [=, this](local::KeyMoveCall& m) { moves_.OnCall(now, from, std::move(m)); },
+      [=, this](const local::KeyMoveReport& m) { moves_.OnReport(now, m); },
       [=, this](const local::HandOn& m) { partition_handoff_.OnHandOn(node, m); },
       [=, this](const local::HeldHere& m) { partition_handoff_.OnHeldHere(node, m); },
   };

@@ -43,6 +43,7 @@ void Call::Fail(ByteView error) {
 
 void Call::FailWith(api::ClientAnswer failure) {
   failure.maybe |= may_have_written;
+  if (!failure.maybe) misrouting = MisroutingIn(failure.message);
   NoteFailure(failure.status);
   Fail(ErrorOf(failure, *command));
 }
@@ -70,6 +71,7 @@ Call Call::Inner(std::vector<Bytes> inner_words) const {
   Call call{inner, std::move(inner_words), database, client, around, now, Reply(reply.resp())};
   call.database.reads_nearest = false;
   call.number = number;
+  call.division = division;
   call.answer_bytes_max = answer_bytes_max;
   return call;
 }

@@ -69,6 +69,20 @@ struct Call {
   // Another command of the same client, which this one runs.
   Call Inner(std::vector<Bytes> inner_words) const;
 
+  // These are for a database with several namespaces (redis/routing.h).
+  std::shared_ptr<const Division> division;
+  std::size_t database_number = 0;
+  bool follows_watch = false;
+  bool spans_namespaces = false;
+  bool is_running_write = false;  // Writes to other namespaces wait for it.
+  // Unless this is kNone, its words were not run, and it can be routed again.
+  Misrouting misrouting = Misrouting::kNone;
+  Instant misrouted_since = kNever;
+  // Its words lack the keys that it has written already. Those add so much to its reply.
+  std::optional<std::int64_t> carried;
+  Then after;                    // This is called when it would end, and may go on.
+  std::vector<Call*> set_aside;  // These followers wait while it is routed again.
+
   // These four are for homes.
   bool is_blocked = false;  // It has found nothing at least once.
   Instant sent_at{};

@@ -16,6 +16,7 @@
 #include "api/access.h"
 #include "api/cluster_map.h"
 #include "base/command_limits.h"
+#include "base/database_routing.h"
 #include "base/merge_rules.h"
 #include "base/result.h"
 #include "base/time.h"
@@ -26,6 +27,7 @@
 namespace meridian::redis {
 
 class Subscriber;
+struct Division;
 
 // What SELECT chooses: a namespace in which the last write of a value is shown.
 struct Database {
@@ -44,6 +46,20 @@ struct Database {
   bool syncs = true;              // Its writes are on disk when they are acknowledged.
   bool reads_nearest = false;     // In a call, this is what holds for its client.
   MergeRules merge{};
+  // If its keys lie in several namespaces or move, the fields above are those of its other keys.
+  std::shared_ptr<const Division> division{};
+  std::uint32_t committed_moves = 0;  // Keys have changed their namespace if this has changed.
+};
+
+struct Division {
+  std::size_t PlaceOf(ByteView key) const {
+    const auto& servers = routing->servers;
+    return static_cast<std::size_t>(std::ranges::lower_bound(servers, routing->ServerOf(key)) -
+                                    servers.begin());
+  }
+
+  std::shared_ptr<const DatabaseRouting> routing;
+  std::vector<Database> parts;  // There is one for each of the routing's servers.
 };
 
 // Why a command is run as several requests, and not as one step in its partition's order.

@@ -131,6 +131,10 @@ std::span<const NotOffered> CommandsNotOffered();
 // Nothing for what Redis does not know either.
 std::optional<std::string_view> WhyNotOffered(ByteView name);
 
+inline constexpr ByteView kAllKeysOfSeveral =
+    "CROSSSLOT this database has several namespaces, so a transaction or script cannot use all of "
+    "its keys";
+
 // Returns the keyspace event of a command whose type names none itself.
 std::string_view EventOf(const RedisCommand& command);
 // Returns the error for a command that needs a home, up to the advice on how to get one.

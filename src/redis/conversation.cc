@@ -12,7 +12,9 @@
 #include "redis/client_rights.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/jobs/home_steps.h"
+#include "redis/jobs/spanning.h"
 #include "redis/merge_refusals.h"
+#include "redis/routing.h"
 #include "redis/server_facts.h"
 #include "redis/text.h"
 
@@ -41,14 +43,18 @@ Use UseOf(const Call& call) {
 // Within what a connection's commands keep their order: a slot, all of a linearizable namespace, or
 // all databases of a home.
 std::vector<Bytes> LanesOf(const Call& call) {
-  const Database& database = call.database;
-  if (database.is_home && !call.command->Has(kPublishes))
-    return {"/" + std::to_string(database.placement)};
+  const auto lane_of_home = [](const Database& home) {
+    return "/" + std::to_string(home.placement);
+  };
+  if (call.database.is_home && !call.command->Has(kPublishes) && !call.spans_namespaces)
+    return {lane_of_home(call.database)};
   std::vector<Bytes> lanes;
   const auto add = [&](ByteView key) {
-    if (database.is_linearizable && !lanes.empty()) return;
-    lanes.push_back(database.space + '/');
-    if (!database.is_linearizable) lanes.back() += std::to_string(SlotOf(key));
+    const Database& database =
+        call.spans_namespaces ? call.division->parts[call.division->PlaceOf(key)] : call.database;
+    if (database.is_linearizable && !lanes.empty() && !call.spans_namespaces) return;
+    lanes.push_back(database.is_home ? lane_of_home(database) : database.space + '/');
+    if (!database.is_home && !database.is_linearizable) lanes.back() += std::to_string(SlotOf(key));
   };
   if (call.queued) {
     std::ranges::for_each(call.queued->Keys(), add);
@@ -204,12 +210,11 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   client_.last_command_at = call.now.monotonic;
   call.words = std::move(command.words);
   if (!call.words.empty()) call.command = FindCommand(call.words[0]);
-  if (client_.database < databases_.size()) call.database = databases_[client_.database];
-  // A transaction may rely on what is read after WATCH.
-  call.database.reads_nearest = client_.reads_nearest.value_or(call.database.reads_nearest) &&
-                                (call.database.is_home || !call.database.is_linearizable) &&
-                                !multi_.is_watching();
+  call.database_number = client_.database;
+  call.follows_watch = multi_.is_watching();
+  const std::string across = Route(call, DatabaseOf(call));
   std::string objection = ObjectionTo(call, command);
+  if (objection.empty()) objection = across;
   if (objection.empty() && shards_) objection = RedirectionOf(call);
   if (!objection.empty()) {
     // A client may not look at this error, so its EXEC fails as after a WATCH without an answer.
@@ -226,8 +231,14 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   ReportReceived(call);
   client_.last_command = call.command->name;
   if (call.command->use == Use::kWrites) client_.NoteWriteTo(call.database);
+  ForgetSpanningCursor(call);
   call.is_done = multi_.Admit(call);
   client_.queued_commands = multi_.queued_commands();
+  if (call.division && call.queued) {
+    const std::string why = Route(call, DatabaseOf(call));
+    if (!why.empty()) call.Fail(why);
+    call.is_done = !why.empty();
+  }
   call.word_bytes = BytesOfWords(call.words) + (call.queued ? call.queued->bytes : 0);
   word_bytes_ += call.word_bytes;
   if (!call.is_done && UseOf(call) == Use::kConnection) return RunAtOnce(call);
@@ -290,7 +301,15 @@ std::string Conversation::ObjectionTo(const Call& call, const RespParser::Comman
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
            "context";
   }
+  return ObjectionOfDatabase(call);
+}
+
+std::string Conversation::ObjectionOfDatabase(const Call& call) const {
   if (call.command->Has(kNeedsHome) && !call.database.is_home) {
+    if (call.division) {
+      return NeedsHomeError(*call.command) + "; this key is in namespace '" + call.database.space +
+             "', which merges";
+    }
     return NeedsHomeError(*call.command) +
            (around_.home_advice ? "; " + around_.home_advice() : "");
   }
@@ -314,7 +333,15 @@ bool Conversation::BeginNext(Moment now) {
 }
 
 bool Conversation::Gather(Call& call) {
-  if (!call.database.is_home) call.shared_slot = SharedSlotOf(call);
+  if (running_.IsIdle()) running_moves_ = call.database.committed_moves;
+  if (WaitsForOtherNamespace(call) || !TakeLanes(call)) return false;
+  NoteBegun(call);
+  if (call.database.is_home) GatherForHome(call);
+  return true;
+}
+
+bool Conversation::TakeLanes(Call& call) {
+  if (!call.database.is_home && !call.spans_namespaces) call.shared_slot = SharedSlotOf(call);
   const auto leads_slot = [&](const Call* leader) {
     return call.shared_slot && leader->shared_slot == call.shared_slot &&
            leader->database.space == call.database.space;
@@ -325,7 +352,6 @@ bool Conversation::Gather(Call& call) {
     const auto leader = std::ranges::find_if(leaders_, leads_slot);
     return leader != leaders_.end() && Follow(**leader, call);
   }
-  if (call.database.is_home) GatherForHome(call);
   leaders_.push_back(&call);
   return true;
 }
@@ -347,11 +373,13 @@ bool Conversation::Follow(Call& leader, Call& call) const {
 
 // Calls that are done already, such as MULTI and what it has queued, do not part the others.
 void Conversation::GatherForHome(Call& call) {
-  if (!JoinsHomeStep(call) || call.command->Has(kPublishes)) return;
+  if (!JoinsHomeStep(call) || call.command->Has(kPublishes) || call.spans_namespaces) return;
   for (std::size_t i = begun_ + 1; i < calls_.size(); ++i) {
     Call& next = calls_[i];
     if (next.is_done) continue;
     if (!MayShareStep(call, next) || !JoinsHomeStep(next)) return;
+    if (next.spans_namespaces || WaitsForOtherNamespace(next)) return;
+    NoteBegun(next);
     call.followers.push_back(&next);
     begun_ = i;
   }
@@ -390,6 +418,7 @@ void Conversation::Begin(Moment now, Call& call) {
   call.now = now;
   call.timed_from = call.command->Has(kBlocks) ? kNever : now.monotonic;
   for (Call* const follower : call.followers) follower->timed_from = call.timed_from;
+  if (IsRouteOutdated(now, call)) return RouteAgain(now, call);
   Dispatch(call);
   Advance(call);
 }
@@ -414,6 +443,8 @@ bool Conversation::ReplyInOrder(Moment now) {
 
 void Conversation::End(Call& call) {
   call.TakeWordsBack();
+  AddEarlierResults(call);
+  if (!call.set_aside.empty()) call.followers = std::exchange(call.set_aside, {});
   std::vector<Call*> left;
   for (Call* const follower : std::exchange(call.followers, {})) {
     follower->now = call.now;
@@ -434,6 +465,7 @@ void Conversation::Close(Call& call) {
   ReportEnded(call, call.now.monotonic - std::min(call.timed_from, call.now.monotonic));
   ends_ |= client_.has_killed_itself;
   call.was_run = true;
+  running_writes_ -= std::exchange(call.is_running_write, false) ? 1U : 0U;
   waiting_bytes_ -= call.answer_bytes;
   call.answer_bytes = call.reply.size();
   waiting_bytes_ += call.answer_bytes;

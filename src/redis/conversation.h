@@ -63,8 +63,9 @@ class Conversation {
   // Whether a request waits for memory that other connections hold. No event announces the end.
   bool AwaitsMemory() const { return awaits_memory_; }
   // After a write was refused as overloaded, no request leaves until Tick() has come at this time.
-  Instant NextDeadline() const { return backoff_.paused_until(); }
-  void Tick(Moment now) { backoff_.Tick(last_event_at_ = now.monotonic); }
+  // Calls whose keys are held for a move wait for it too.
+  Instant NextDeadline() const { return std::min(backoff_.paused_until(), route_again_at_); }
+  void Tick(Moment now);
   // To be written now. Empty: nothing. A single value may exceed `bytes_max`.
   Bytes TakeReplies(std::size_t bytes_max = SIZE_MAX);
   // Call this when all replies that were taken have been written. The node has to get the result.
@@ -134,6 +135,7 @@ class Conversation {
   bool BeginNext(Moment now);
   // Returns false if the call has to wait for an earlier one.
   bool Gather(Call& call);
+  bool TakeLanes(Call& call);
   // Returns false if the call cannot share the leader's step.
   bool Follow(Call& leader, Call& call) const;
   // Adds the calls behind the next one that can share its step, and counts them as begun.
@@ -141,6 +143,14 @@ class Conversation {
   bool MayShareStep(const Call& leader, const Call& call) const;
   bool MayWrite(const Call& call) const;
   void Begin(Moment now, Call& call);
+  // These are for databases with several namespaces (conversation_routes.cc).
+  const Database& DatabaseOf(const Call& call) const;
+  bool WaitsForOtherNamespace(const Call& call) const;
+  void NoteBegun(Call& call);
+  // Returns false if the call's refusal stands.
+  bool Postpone(Call& call);
+  bool IsRouteOutdated(Moment now, const Call& call);
+  void RouteAgain(Moment now, Call& call);
   // Whether there was something to be written.
   bool ReplyInOrder(Moment now);
   Call& AddCall(Moment now);
@@ -150,6 +160,7 @@ class Conversation {
   void Feed(Bytes bytes);
   // Why it cannot be begun, as a reply; empty: it can.
   std::string ObjectionTo(const Call& call, const RespParser::Command& parsed) const;
+  std::string ObjectionOfDatabase(const Call& call) const;
   // Returns the MOVED for a cluster client whose map is old, or an empty string.
   std::string RedirectionOf(const Call& call);
   // Returns true if the call would write and must not, which ends the conversation.
@@ -190,6 +201,12 @@ class Conversation {
   Redirections::Map shards_;  // This is null unless database 0 is sharded.
   Redirections redirections_{around_.node};
   RunningKeys running_;
+  // All running calls were admitted after so many moves, so that their lanes can be compared.
+  std::uint32_t running_moves_ = 0;
+  std::size_t running_writes_ = 0;  // These are all to one namespace.
+  std::string written_space_;
+  std::vector<Call*> postponed_;
+  Instant route_again_at_ = kNever;
   Multi multi_;
   std::deque<Call> calls_;        // not replied to yet, in order
   std::uint64_t first_call_ = 0;  // the number of calls_.front()

@@ -74,12 +74,14 @@ std::size_t PayloadBytesOf(api::Command& command) {
 }  // namespace
 
 void Conversation::Advance(Call& call) {
-  while (call.asked.empty() && call.then) {
+  while (call.asked.empty() || !MayAsk(call)) {
+    if (!call.then) call.TakeWordsBack();
+    const Call::Then next = std::exchange(call.then ? call.then : call.after, nullptr);
+    if (!next) return Postpone(call) ? void() : End(call);
     call.answers.clear();
     call.answers_may_have_written = false;
-    std::exchange(call.then, nullptr)(call);
+    next(call);
   }
-  if (call.asked.empty() || !MayAsk(call)) return End(call);
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0);
   call.awaited = call.asked.size();
   call.answers.assign(call.awaited, {});
@@ -119,7 +121,7 @@ bool Conversation::MayAsk(Call& call) const {
 std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_once) {
   std::vector<Request> requests;
   awaits_memory_ = false;
-  while (!requests_.empty() && asked_ < at_once && NextDeadline() == kNever) {
+  while (!requests_.empty() && asked_ < at_once && backoff_.paused_until() == kNever) {
     const auto [number, place] = requests_.front();
     Call& call = calls_[number - first_call_];
     Call::Pending& pending = call.pending[place];

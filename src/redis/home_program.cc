@@ -43,6 +43,9 @@ class HomeRun {
       case api::HomeTask::kList: ListKeys(); break;
       case api::HomeTask::kFlush: Flush(); break;
       case api::HomeTask::kSweep: Sweep(); break;
+      case api::HomeTask::kListOwed:
+        result_.numbers = {ListOwedKeys(slot_, program_.cursor.value_or(0), result_.names)};
+        break;
       case api::HomeTask::kReturnPops:
         slot_.effects().progress = {PutBackOverdue(slot_, now_, program_.cursor.value_or(0))};
         break;
@@ -71,7 +74,8 @@ class HomeRun {
     slot_.Begin({.may_write = step_.writes || IsProbe(),
                  .may_use_all = program_.may_use_all,
                  .may_block = single != nullptr && single->Has(kBlocks),
-                 .has_waited = IsFirst() && program_.waited_ms != 0});
+                 .has_waited = IsFirst() && program_.waited_ms != 0,
+                 .checks_routes = single == nullptr || single->use != Use::kAllKeys});
     ProgramRun run{slot_, now_, clock_, program_.may_use_all};
     api::HomeUnitResult result = RunCommands(unit, run);
     slot_.Spend(run.script_budget.time());
@@ -188,6 +192,11 @@ class HomeRun {
   bool Refuse(const api::Unit& unit, ByteView error) {
     slot_.Rollback();
     if (!IsFirst()) return false;
+    if (const ByteView why = error.substr(error.find(' ') + 1);
+        MisroutingIn(why) != Misrouting::kNone) {
+      result_.units.push_back(api::HomeUnitResult::Misrouted(Bytes(why)));
+      return false;
+    }
     Reply reply;
     reply.Error(error);
     result_.units.push_back(
@@ -236,7 +245,11 @@ class HomeRun {
   void Flush() {
     slot_.Begin({.may_write = true});
     slot_.database().Flush();
-    if (slot_.Commit()) return;
+    if (const std::optional<types::SlotRefusal> refusal = slot_.Commit()) {
+      if (MisroutingIn(refusal->message) != Misrouting::kNone)
+        result_.units.push_back(api::HomeUnitResult::Misrouted(refusal->message));
+      return;
+    }
     result_.numbers = {0};
     if (slot_.terms().notes_writes) slot_.effects().writes.push_back({"FLUSHDB"});
   }

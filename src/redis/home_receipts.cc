@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::uint8_t kReceiptVersion = 1;
 constexpr std::size_t kReceiptsOfAStep = 200;
+constexpr std::size_t kReceiptsListedAtOnce = 2000;
 
 }  // namespace
 
@@ -58,6 +59,21 @@ std::uint64_t PutBackOverdue(types::HomeSlot& slot, Moment now, std::uint64_t cu
     if (!PutBack(slot, now, *receipt)) continue;
     WriteReceipt(slot, row, {receipt->number, receipt->start});
     has_written = true;
+  }
+  return listing.until < range.to ? listing.until : 0;
+}
+
+std::uint64_t ListOwedKeys(types::HomeSlot& slot, std::uint64_t cursor, std::vector<Bytes>& keys) {
+  types::PositionRange range = slot.terms().layout.Receipts();
+  range.from = std::clamp(cursor, range.from, range.to - 1);
+  const types::RowListing listing =
+      slot.rows().List(slot.terms().database.space, range, kReceiptsListedAtOnce);
+  for (const Bytes& row : listing.rows) {
+    if (!types::HomeLayout::IsReceipt(row)) continue;
+    const HomeReceipt receipt = ReadReceipt(slot, row).value_or(HomeReceipt{});
+    for (const types::HomeSlot::Command& words : receipt.owed) {
+      if (words.size() > 1) keys.push_back(words[1]);
+    }
   }
   return listing.until < range.to ? listing.until : 0;
 }

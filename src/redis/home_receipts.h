@@ -45,4 +45,8 @@ bool PutBack(types::HomeSlot& slot, Moment now, const HomeReceipt& receipt);
 // Looks at some receipts from the cursor on. Returns the next cursor, which is 0 at the end.
 std::uint64_t PutBackOverdue(types::HomeSlot& slot, Moment now, std::uint64_t cursor);
 
+// Adds the keys that some receipts from the cursor on owe elements to. Returns the next cursor, or
+// 0.
+std::uint64_t ListOwedKeys(types::HomeSlot& slot, std::uint64_t cursor, std::vector<Bytes>& keys);
+
 }  // namespace meridian::redis

@@ -6,13 +6,21 @@
 
 namespace meridian::redis {
 
-std::vector<ByteView> Queued::Keys() const {
+std::vector<ByteView> Queued::KeysBefore(std::size_t end) const {
   std::vector<ByteView> keys;
   for (const auto& one : watched) keys.emplace_back(one->key);
-  for (const std::vector<Bytes>& words : commands) {
-    std::ranges::copy(KeysOf(*FindCommand(words[0]), words), std::back_inserter(keys));
+  for (std::size_t place = 0; place < end; ++place) {
+    const std::vector<Bytes>& words = commands[place];
+    if (!HasRun(place))
+      std::ranges::copy(KeysOf(*FindCommand(words[0]), words), std::back_inserter(keys));
   }
   return keys;
+}
+
+std::vector<ByteView> Queued::KeysBeforeSelect() const {
+  const auto is_select = [](const auto& words) { return FindCommand(words[0])->Has(kSelects); };
+  const auto end = selects ? std::ranges::find_if(commands, is_select) : commands.end();
+  return KeysBefore(static_cast<std::size_t>(end - commands.begin()));
 }
 
 Use Queued::use() const {
@@ -30,6 +38,7 @@ bool Multi::Admit(Call& call) {
   if (role == MultiRole::kReset || (role == MultiRole::kUnwatch && !is_open_)) *this = {};
   if (!is_open_) {
     is_open_ = role == MultiRole::kOpen;
+    queued_.committed_moves = call.database.committed_moves;
     return false;
   }
   role == MultiRole::kOpen ? call.Fail("ERR MULTI calls can not be nested") : Queue(call);
@@ -52,9 +61,10 @@ bool Multi::Watch(Call& call) {
   if (is_open_) call.Fail("ERR WATCH inside MULTI is not allowed");
   if (is_open_ || !Count(call)) return true;
   call.queued = std::make_shared<Queued>();
+  call.queued->committed_moves = call.database.committed_moves;
   for (const ByteView key : KeysOf(*call.command, call.words)) {
-    queued_.watched.push_back(
-        std::make_shared<WatchedKey>(WatchedKey{call.database.space, Bytes(key), {}}));
+    queued_.watched.push_back(std::make_shared<WatchedKey>(
+        WatchedKey{call.database.space, Bytes(key), {}, call.database.committed_moves}));
     call.queued->watched.push_back(queued_.watched.back());
   }
   return false;
@@ -80,6 +90,12 @@ void Multi::Queue(Call& call) {
   const bool needs_home = selects || call.command->Has(kDeletesAllKeys);
   if (call.command->Has(kNoMulti) || (needs_home && !call.database.is_home)) {
     call.Fail("ERR Command not allowed inside a transaction");
+    return Spoil();
+  }
+  const Division* const division = call.division.get();
+  if (division != nullptr && call.command->use == Use::kAllKeys &&
+      !division->routing->IsWhole(division->routing->servers.front())) {
+    call.Fail(kAllKeysOfSeveral);
     return Spoil();
   }
   if (!Count(call)) return Spoil();

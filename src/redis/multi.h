@@ -16,6 +16,7 @@ struct WatchedKey {
   std::string space;
   Bytes key;
   std::optional<std::uint64_t> digest;  // none: WATCH has not been answered, or has failed
+  std::uint32_t committed_moves = 0;    // After another move, the key counts as changed.
 };
 
 struct Queued {
@@ -23,8 +24,15 @@ struct Queued {
   std::vector<std::vector<Bytes>> commands;
   std::size_t bytes = 0;
   bool selects = false;
+  std::uint32_t committed_moves = 0;  // Its first command was judged after so many.
+  // If some commands have run before it was routed anew, these are their replies by their places.
+  std::vector<Bytes> replies{};
 
-  std::vector<ByteView> Keys() const;
+  bool HasRun(std::size_t place) const { return place < replies.size() && !replies[place].empty(); }
+  // These two leave out the commands that have run.
+  std::vector<ByteView> Keys() const { return KeysBefore(commands.size()); }
+  std::vector<ByteView> KeysBeforeSelect() const;
+  std::vector<ByteView> KeysBefore(std::size_t end) const;
   // kAllKeys if one of the commands has to wait for all before it, else kWrites.
   Use use() const;
 };

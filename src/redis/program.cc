@@ -142,6 +142,8 @@ Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp 
     RefuseAll(run, NeedsHomeError(*command), reply);
   } else if (!MayRunInside(*command, home != nullptr)) {
     RefuseAll(run, "ERR This Redis command is not allowed from script", reply);
+  } else if (command->use == Use::kAllKeys && home != nullptr && home->SeesPartOfDatabase()) {
+    RefuseAll(run, Bytes(kAllKeysOfSeveral), reply);
   } else if (command->Has(kScript)) {
     RunScriptCommand(run, *command, words, reply);
   } else if (command->run.handle == nullptr) {

@@ -23,6 +23,7 @@ class RunningKeys {
   bool Take(Use use, const std::vector<Bytes>& keys);
   // As they were taken.
   void GiveBack(const std::vector<Bytes>& keys);
+  bool IsIdle() const { return running_ == 0; }
 
  private:
   std::set<Bytes> keys_;

@@ -145,6 +145,9 @@ void GatewayNode::FollowView() {
   view_.FollowRing();
   audit_.FollowView(now_);
   copies_.Forget(now_);
+  if (const std::optional<LayoutAnswer> layout = view_change_.UrgentLayout()) {
+    for (auto& [id, remote] : remotes_) remote.Ask(now_, *layout);
+  }
 }
 
 // Only what may bring the first view: to the nodes of a region that joins.

@@ -1,5 +1,5 @@
 // The part of a gateway that passes on requests to homes, their answers, the messages of their
-// logs, publications, and the uses of cached keys.
+// logs, those of a move of keys, publications, and the uses of cached keys.
 //
 //     a node here ── Send ──> a gateway there ── Deliver ──> a node there
 //
@@ -36,6 +36,8 @@ class HomeRelay {
   // Returns a visitor for the messages that go from a node of this region to other regions.
   auto Outbound(Moment now) {
     return Overloaded{
+        [=, this](local::KeyMoveCall& m) { SendToNode(now, RegionKeyMoveCall{std::move(m)}); },
+        [=, this](local::KeyMoveReport& m) { SendToNode(now, RegionKeyMoveReport{std::move(m)}); },
         [=, this](local::HomeRequest& m) { SendRequest(now, std::move(m)); },
         [=, this](local::HomeAnswer& m) { SendAnswer(now, std::move(m)); },
         [=, this](local::HomeLogMessage& m) { SendLog(now, std::move(m)); },
@@ -46,6 +48,8 @@ class HomeRelay {
   // Returns a visitor for the messages that go from a node of that region to nodes of this one.
   auto Inbound(Moment now, RegionId from) {
     return Overloaded{
+        [=, this](const RegionKeyMoveCall& m) { DeliverToNode<local::KeyMoveCall>(from, m); },
+        [=, this](const RegionKeyMoveReport& m) { DeliverToNode<local::KeyMoveReport>(from, m); },
         [=, this](const RegionHomeRequest& m) { DeliverRequest(now, from, m); },
         [this](const RegionHomeAnswer& m) { DeliverAnswer(m); },
         [=, this](const RegionHomeLog& m) { DeliverLog(from, m); },
@@ -55,6 +59,17 @@ class HomeRelay {
   }
 
  private:
+  template <class Addressed>
+  void SendToNode(Moment now, Addressed message) {
+    const RegionId region = message.to.region;
+    host_.ask_region(now, region, std::move(message));
+  }
+  template <class Addressed>
+  void DeliverToNode(RegionId from, const Addressed& message) {
+    const NodeId node{message.to.number};
+    if (message.from.region == from && message.to == ring_.Process(node) && ring_.HasNode(node))
+      turn_.Send(message.to, local::Pack(message));
+  }
   void SendRequest(Moment now, local::HomeRequest request);
   void DeliverRequest(Moment now, RegionId from, const local::HomeRequest& request);
   void SendAnswer(Moment now, local::HomeAnswer answer);

@@ -62,8 +62,18 @@ bool ViewFollower::Take(const WanMessage& message, ProcessId from) {
   const auto* answer = std::get_if<LayoutAnswer>(&message);
   if (answer == nullptr) return false;
   auto layout = Decode<topology::Layout>(answer->layout);
-  if (layout && layout->epoch().value > KnownEpoch()) newer_ = std::move(*layout);
+  if (!layout || layout->epoch().value <= KnownEpoch()) return true;
+  const bool is_news = !newer_ || newer_->epoch() < layout->epoch();
+  newer_ = std::move(*layout);
+  if (is_news && newer_->topology.key_move && !ring_.Nodes().empty())
+    turn_.Send(ring_.Process(ring_.Nodes().front()), Pack(local::LayoutTold{*newer_}));
   return true;
+}
+
+std::optional<LayoutAnswer> ViewFollower::UrgentLayout() const {
+  const topology::Region* const decides = ring_.topology().DecidingRegion();
+  if (!view_ || !view_->layout.topology.key_move || decides != &ring_.region()) return std::nullopt;
+  return LayoutAnswer{Encode(view_->layout)};
 }
 
 void ViewFollower::OnHeartbeat(ProcessId from, const wan::Heartbeat& beat) {

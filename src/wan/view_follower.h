@@ -34,6 +34,9 @@ class ViewFollower {
   // A region that was removed is told so, whenever it speaks.
   void OnRemoved(ProcessId from);
   // Once a second.
+  // Returns the layout if other regions are to get it at once, because commands may be waiting for
+  // a move of keys.
+  std::optional<LayoutAnswer> UrgentLayout() const;
   void Beat();
 
   // True once after each new view.

@@ -99,6 +99,8 @@ using RingMessage = std::variant<
     // home_messages.h
     struct HomeRequest, struct HomeAnswer, struct Publication, struct HomeLogMessage,
     struct SuspicionCall,
+    // key_move_messages.h
+    struct KeyMoveCall, struct KeyMoveReport,
     // use_messages.h
     struct KeysUsed>;
 

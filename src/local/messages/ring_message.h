@@ -21,6 +21,7 @@
 #include "local/messages/hint_messages.h"
 #include "local/messages/home_messages.h"
 #include "local/messages/journal_messages.h"
+#include "local/messages/key_move_messages.h"
 #include "local/messages/liveness_messages.h"
 #include "local/messages/loading_messages.h"
 #include "local/messages/message.h"

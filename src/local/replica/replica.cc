@@ -155,7 +155,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   TellOfElement(storage_key, stored ? *stored : crdt::Row{}, row);
   log_.DoubtOverwritten(key);  // it may show again what it did not show
   trees_.Repair(key, token, storage_key, stored ? *stored : crdt::Row{}, row);
-  if (on_change_) on_change_(storage_key);
+  TellOfChange(storage_key);
   cache_.Store(storage_key, row);
   turn_.Put(Column::kData, storage_key, crdt::EncodeRow(row));
   dirty_.Mark(crdt::RowHash(storage_key, token), turn_.Open());
@@ -208,7 +208,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
   trees_.Change(key, token, storage_key, before, after, false);
   keys_.OnChange(storage_key, before, after);
   TellOfElement(storage_key, before, after);
-  if (on_change_) on_change_(storage_key);
+  TellOfChange(storage_key);
   UpdateExpiryIndex(key, storage_key, before, after);
   recorded_.clear();
   NoteOverwritten(key, before, after);
@@ -236,7 +236,7 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
   NoteOverwritten(key, stored, joined);
   if (changed) {
     if (!update.key.element.empty() && stored.context.empty() && on_new_) on_new_(storage_key);
-    if (on_change_) on_change_(storage_key);
+    TellOfChange(storage_key);
     if (on_value_) on_value_(key, token, update.key, joined);
     const std::size_t versions = ConcurrentIn(joined);
     if (versions > 1 && versions > ConcurrentIn(stored)) ++counters_.conflicts;

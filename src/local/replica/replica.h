@@ -144,6 +144,10 @@ class Replica {
   void WatchChanges(std::function<void(const Bytes&)> on_change) {
     on_change_ = std::move(on_change);
   }
+  // The same, for a second watcher that comes and goes with a move of keys.
+  void WatchForMove(std::function<void(const Bytes&)> on_change) {
+    on_change_in_move_ = std::move(on_change);
+  }
 
   // Is called before a member, field, cell or header changes. It may only Peek at other rows.
   using ElementWatcher = std::function<void(const Bytes& storage_key, const crdt::Row& before,
@@ -190,6 +194,10 @@ class Replica {
   const ReplicaCounters& counters() const { return counters_; }
 
  private:
+  void TellOfChange(const Bytes& storage_key) const {
+    if (on_change_) on_change_(storage_key);
+    if (on_change_in_move_) on_change_in_move_(storage_key);
+  }
   bool WasPassed(crdt::PartitionKey key, ByteView storage_key, const crdt::Dot& dot);
   void DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored, crdt::PartitionKey key,
                        ByteView storage_key);
@@ -219,6 +227,7 @@ class Replica {
   std::vector<crdt::Dot> recorded_;  // by the last RecordAll
   std::function<void(const Bytes&)> on_new_;
   std::function<void(const Bytes&)> on_change_;
+  std::function<void(const Bytes&)> on_change_in_move_;
   ReplicaCounters counters_;
   ValueWatcher on_value_;
   DiskRoom room_ = DiskRoom::kPlenty;

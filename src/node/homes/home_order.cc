@@ -12,7 +12,9 @@
 #include "local/replica/local_rows.h"
 #include "node/home_backups/backup_run.h"
 #include "node/homes/watched_keys.h"
+#include "node/moves/change_tracker.h"
 #include "node/requests/key_request.h"
+#include "node/requests/key_routes.h"
 #include "node/standbys/copy_rows.h"
 #include "node/standbys/logged_request.h"
 #include "topology/databases.h"
@@ -38,9 +40,11 @@ std::optional<ByteView> ValueOfHomeRow(const crdt::Row& row) {
 }
 
 // Only notifications need the number, and finding it takes a pass over all namespaces.
-types::HomeDatabaseInfo InfoOfDatabase(const topology::Topology& topology,
+types::HomeDatabaseInfo InfoOfDatabase(const topology::Ring& ring,
                                        const topology::Namespace& space) {
+  const topology::Topology& topology = ring.topology();
   types::HomeDatabaseInfo info{space.id, 0, space.keyspace_events, space.name, space.allow_flush};
+  info.routing = ring.routing().Of(space.id);
   if (!space.keyspace_events.empty())
     info.number = space.database ? *space.database : DatabaseNumbersOf(topology)[space.id];
   return info;
@@ -48,9 +52,9 @@ types::HomeDatabaseInfo InfoOfDatabase(const topology::Topology& topology,
 
 class SequencersCopy final : public types::HomeSource {
  public:
-  SequencersCopy(local::LocalRows& rows, WatchedKeys& watched, const topology::Topology& topology,
+  SequencersCopy(local::LocalRows& rows, WatchedKeys& watched, const topology::Ring& ring,
                  PlacementId placement)
-      : rows_(rows), watched_(watched), topology_(topology), placement_(placement) {}
+      : rows_(rows), watched_(watched), ring_(ring), placement_(placement) {}
 
   types::StoredValue Read(NamespaceId space, const Bytes& row) override {
     const crdt::Row stored = rows_.Find({placement_, space, row, {}});
@@ -74,16 +78,17 @@ class SequencersCopy final : public types::HomeSource {
   }
 
   std::optional<types::HomeDatabaseInfo> FindDatabase(std::uint64_t number) override {
-    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology_);
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(ring_.topology());
     const topology::Namespace* const space =
         number < databases.size() ? databases[number] : nullptr;
     if (space == nullptr || space->placement != placement_) return std::nullopt;
-    return InfoOfDatabase(topology_, *space);
+    return InfoOfDatabase(ring_, *space);
   }
 
   std::vector<std::uint64_t> NumbersOfAllDatabases() override {
-    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology_);
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(ring_.topology());
     std::vector<std::uint64_t> numbers;
+    if (!ring_.routing().databases().empty()) return numbers;
     for (std::size_t number = 0; number < databases.size(); ++number) {
       if (databases[number] == nullptr) continue;
       if (databases[number]->placement != placement_) return {};
@@ -126,7 +131,7 @@ class SequencersCopy final : public types::HomeSource {
 
   local::LocalRows& rows_;
   WatchedKeys& watched_;
-  const topology::Topology& topology_;
+  const topology::Ring& ring_;
   const PlacementId placement_;
 };
 
@@ -137,7 +142,7 @@ types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId p
 types::HomeTerms TermsOfHome(Moment now, const topology::Namespace& space,
                              const topology::Ring& ring, std::uint64_t budget_bytes) {
   return {.layout = LayoutOfHome(ring.topology(), space.placement),
-          .database = InfoOfDatabase(ring.topology(), space),
+          .database = InfoOfDatabase(ring, space),
           .now = now.wall,
           .limits = api::LimitsIn(ring, budget_bytes)};
 }
@@ -199,6 +204,7 @@ local::RangeDecision RunAtHome(Moment now, const api::Transact& step,
       logged && !is_standby ? logged->Refusal(now) : std::nullopt;
   // The home may have got a log while this order waited.
   if (!logged && topology.HomeOf(own)->HasLog()) refusal = api::HomeRedirect({}, "it has a log");
+  if (!refusal && step.writes) refusal = ObjectionToMoveTerm(ring, step.options);
   if (refusal) {
     decided.decision.result = *std::move(refusal);
     return decided;
@@ -206,8 +212,10 @@ local::RangeDecision RunAtHome(Moment now, const api::Transact& step,
   types::HomeTerms terms =
       TermsOfHome(now, own, ring, api::IsHomeBackupStep(step) ? UINT64_MAX : options.memory_bytes);
   terms.notes_writes = logged.has_value();
+  terms.is_of_move = step.options.move_term != 0;
+  if (topology.key_move) terms.on_change = std::bind_front(&ChangeTracker::Note, &given.changes);
   terms.why_no_room = WhyHomeHasNoRoom(now.monotonic, ring, given.shortage, given.member.get());
-  SequencersCopy copy(rows, given.watched, topology, own.placement);
+  SequencersCopy copy(rows, given.watched, ring, own.placement);
   types::HomeSlot slot(copy, std::move(terms));
   if (api::IsHomeBackupStep(step)) {
     decided.decision.result = RunBackupStep(step, topology, own.placement, rows, slot, given);

@@ -17,6 +17,7 @@ class Member;
 namespace meridian::node {
 
 class AwaitedDatabases;
+class ChangeTracker;
 class RowJournal;
 class WatchedKeys;
 
@@ -25,6 +26,7 @@ struct HomeOrderTerms {
   std::shared_ptr<const RowJournal> journal;      // This is null unless it reads for a backup.
   const AwaitedDatabases& awaited;
   WatchedKeys& watched;
+  ChangeTracker& changes;
   local::Shortage shortage;
   Instant arrived_at;
 };

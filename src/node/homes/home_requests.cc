@@ -83,7 +83,8 @@ void HomeRequests::Add(Moment now, std::vector<ClientStep> clients, api::Transac
   const std::uint32_t timeout_ms = step.options.timeout_ms;
   const Duration patience = timeout_ms == 0 ? kPatience : milliseconds(timeout_ms);
   const bool is_nearest = api::IsNearestRead(step);
-  step.options = {is_nearest ? api::Level::kOne : api::Level::kLocalQuorum};
+  step.options = {.level = is_nearest ? api::Level::kOne : api::Level::kLocalQuorum,
+                  .move_term = step.options.move_term};
   Bytes needs = is_nearest ? std::move(step.ticket.needs) : Bytes();
   step.ticket = {ring_.self(), 0, ++last_number_, start_, 0, step.room, std::move(needs)};
   if (step.writes) {

@@ -8,6 +8,7 @@
 #include "node/home_backups/backup_run.h"
 #include "node/home_backups/row_journals.h"
 #include "node/homes/home_order.h"
+#include "node/moves/change_tracker.h"
 #include "node/region_loading.h"
 #include "node/standbys/home_logs.h"
 #include "types/entry_reader.h"
@@ -172,7 +173,10 @@ bool HomeService::EndStep(Moment now, const local::BatchOutcome& outcome) {
   const bool has_new_role = effects != nullptr && effects->step && !effects->step->events.empty();
   const bool has_other_rows = has_new_role || (effects != nullptr && effects->is_restore);
   if (has_taken_over || has_other_rows || outcome.maybe) waiters_.Distrust(now.monotonic);
-  if (has_other_rows) watched_.Clear();
+  if (has_other_rows) {
+    watched_.Clear();
+    host_.changes.OnOtherRows(outcome.keys.empty() ? PlacementId{} : outcome.keys[0].placement);
+  }
   return logs_->EndStep(now, outcome);
 }
 
@@ -211,6 +215,11 @@ void HomeService::EndTurn(Moment now) {
     requests_.OnAnswer(now, ring_.self(), id, std::move(answer));
   }
   for (const NamespaceId space : std::exchange(ended_sweeps_, {})) sweeper_.OnEnded(now, space);
+}
+
+void HomeService::RecallWaiters(Instant now) {
+  waiters_.Distrust(now);
+  waiters_.ReleaseAll();
 }
 
 void HomeService::FollowView() {

@@ -32,6 +32,7 @@
 
 namespace meridian::node {
 
+class ChangeTracker;
 class HomeLogs;
 class RegionLoading;
 class RowJournals;
@@ -59,6 +60,7 @@ struct HomeServiceHost {
   const RegionLoading& loading;
   Forwarder& forwarder;
   Tickets& tickets;
+  ChangeTracker& changes;
   // Routes a request. Its answer comes back through HomeService::Answer.
   std::function<void(Moment, const HomeOrigin&, api::KeyCommand)> admit;
   // Ends a request that was given to HomeService::OnDecided.
@@ -110,6 +112,9 @@ class HomeService {
   HomeLogs& logs() { return *logs_; }
   const AwaitedDatabases& awaited() const { return awaited_; }
   WatchedKeys& watched() { return watched_; }
+  ChangeTracker& changes() const { return host_.changes; }
+  // Makes all blocked commands ask again, because their keys may have moved.
+  void RecallWaiters(Instant now);
   RowJournals& journals() { return *journals_; }
   // So many requests wait here for an element, and not for this node.
   std::size_t blocked() const { return waiters_.size(); }

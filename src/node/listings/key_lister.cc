@@ -150,6 +150,9 @@ bool KeyLister::AddRow(std::uint64_t now_ms, Listing& listing, const local::Stor
   const topology::Namespace* const space = ring_.topology().FindNamespace(listing.command.space);
   if (!key || space == nullptr || key->space != space->id) return true;
   if (!key->key.starts_with(listing.command.prefix)) return true;
+  const DatabaseRouting* const routing = ring_.routing().Of(space->id);
+  const bool is_copy = routing != nullptr && routing->ServerOf(key->key) != space->id;
+  if (is_copy && !listing.command.shows_copies) return true;
   if (!listing.open || listing.open->key != key->key) {
     Close(listing);
     const bool ends = EndsBefore(listing, row.key);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "api/interpreter.h"
+#include "api/key_copier.h"
 #include "base/disk_room.h"
 #include "base/ids.h"
 #include "local/collection/dead_nodes.h"
@@ -66,7 +67,8 @@ struct RingNodeOptions {
   local::NoteBudget notes;
   Duration line_beat = std::chrono::seconds(15);
   local::OrderingOptions batches;
-  api::Interpreter interpreter;  // of transactions; empty: they are refused
+  api::Interpreter interpreter;       // of transactions; empty: they are refused
+  api::KeyCopierFactory make_copier;  // Without it, this node drives no move of keys.
   Duration timeout_default = std::chrono::seconds(2);
   // What a session has seen elsewhere may take some seconds to arrive.
   Duration session_timeout_default = std::chrono::seconds(5);

@@ -5,6 +5,7 @@
 
 #include "api/client_layout.h"
 #include "base/base64url.h"
+#include "topology/key_moves.h"
 #include "topology/links.h"
 #include "topology/next_topology.h"
 
@@ -63,11 +64,22 @@ void AddLinkSettings(const topology::Topology& topology, nlohmann::json& json) {
   }
 }
 
+void AddKeyMove(const topology::Topology& topology, const std::string& progress,
+                nlohmann::json& json) {
+  if (!topology.key_move) return;
+  nlohmann::json pending = nlohmann::json::array();
+  for (const topology::MovedKeys& keys : PendingKeysOf(topology))
+    pending.push_back(MovedKeysText(topology, keys));
+  json["key_move"] = {
+      {"stage", NameOf(topology.key_move->stage)}, {"pending", pending}, {"progress", progress}};
+}
+
 }  // namespace
 
 std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& view_change,
                          const local::PartitionBootstrapFigures& filling,
-                         const local::ReceiveProgress& fill, std::size_t partition_handoff) {
+                         const local::ReceiveProgress& fill, std::size_t partition_handoff,
+                         const std::string& key_move_progress) {
   const topology::View& view = view_change.view();
   nlohmann::json awaited = nlohmann::json::array();
   nlohmann::json silent = nlohmann::json::array();
@@ -91,8 +103,10 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
       json["homes"][placement.name] = HomeJson(view.layout.topology, placement);
   }
   AddLinkSettings(view.layout.topology, json);
+  AddKeyMove(view.layout.topology, key_move_progress, json);
   const bool complete = settled && (awaited.empty() || !view.former) &&
-                        !json.contains("giving_up") && view.joining.empty();
+                        !json.contains("giving_up") && !json.contains("key_move") &&
+                        view.joining.empty();
   if (!view.joining.empty()) json["joining"] = true;
   json["complete"] = complete;
   json["awaited"] = awaited;

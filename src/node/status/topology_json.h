@@ -16,7 +16,8 @@ namespace meridian::node {
 
 std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& view_change,
                          const local::PartitionBootstrapFigures& filling,
-                         const local::ReceiveProgress& fill, std::size_t partition_handoff);
+                         const local::ReceiveProgress& fill, std::size_t partition_handoff,
+                         const std::string& key_move_progress = {});
 
 // For a client library that knows the view of this number: an encoded ClientLayout when there is a
 // newer one, else nothing.

@@ -6,6 +6,7 @@
 
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
+#include "node/requests/key_routes.h"
 #include "node/transactions/transaction_key.h"
 
 namespace meridian::node {
@@ -28,7 +29,10 @@ class TransactionSlot final : public types::OrderedSlot {
 
   TransactionKey& Open(ByteView name) override {
     const auto at = keys_.find(name);
-    if (at == keys_.end()) return keys_.try_emplace(Bytes(name), run_, name).first->second;
+    if (at == keys_.end()) {
+      CheckRoute(name);
+      return keys_.try_emplace(Bytes(name), run_, name).first->second;
+    }
     at->second.Reopen();
     return at->second;
   }
@@ -76,6 +80,11 @@ class TransactionSlot final : public types::OrderedSlot {
   void Abort() override { run_.may_write = false; }
   void Spend(Duration time) override { spent_ += time; }
   void BeginEviction() { run_.is_eviction = true; }
+  api::ClientAnswer Interpret(const api::Interpreter& interpreter, const api::Transact& step,
+                              Moment now) {
+    step_ = &step;
+    return interpreter(step, now, *this);
+  }
 
   // A program that is refused as a whole has the refusal for its result.
   local::RangeDecision Decide(api::ClientAnswer result) {
@@ -84,6 +93,12 @@ class TransactionSlot final : public types::OrderedSlot {
     decided.waits = run_.waits;
     if (run_.waits) return decided;
     local::BatchDecision& decision = decided.decision;
+    if (misrouted_) {
+      decision.is_met = false;
+      decision.only_reads = !step_->writes;
+      decision.result = *std::move(misrouted_);
+      return decided;
+    }
     decision.is_met =
         !run_.usage.IsTooLarge() && api::SizeOf(result) <= limits().reply_bytes() && !run_.no_room;
     decision.only_reads = !run_.may_write;
@@ -95,6 +110,14 @@ class TransactionSlot final : public types::OrderedSlot {
   }
 
  private:
+  void CheckRoute(ByteView key) {
+    if (step_ == nullptr || misrouted_) return;
+    misrouted_ = ObjectionToRoute(run_.ring, run_.space.id, key, step_->options, step_->writes);
+    if (misrouted_) run_.Refuse(*misrouted_);
+  }
+
+  const api::Transact* step_ = nullptr;  // This is null for the node's own deletes.
+  std::optional<api::ClientAnswer> misrouted_;
   TransactionRun run_;
   std::map<Bytes, TransactionKey, std::less<>> keys_;
   types::CombinedSets combined_;
@@ -182,7 +205,7 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
   return OrderOfProgram(
       key, ring, minter, shortage, writes, options.memory_bytes,
       [&options, transact = std::move(transact)](Moment now, TransactionSlot& slot) {
-        return options.interpreter(transact, now, slot);
+        return slot.Interpret(options.interpreter, transact, now);
       });
 }
 
@@ -213,7 +236,7 @@ local::RangeDecision ReadWithoutOrder(Moment now, const api::Transact& transact,
                         .now = now.wall,
                         .has_waited = has_waited,
                         .usage = {api::LimitsIn(ring, copy.options.memory_bytes)}});
-  return slot.Decide(copy.options.interpreter(transact, now, slot));
+  return slot.Decide(slot.Interpret(copy.options.interpreter, transact, now));
 }
 
 api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {

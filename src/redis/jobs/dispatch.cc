@@ -15,7 +15,10 @@
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/jobs/in_slices.h"
+#include "redis/jobs/scans.h"
+#include "redis/jobs/spanning.h"
 #include "redis/jobs/steps.h"
+#include "redis/routing.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -219,14 +222,20 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     std::vector<Bytes> rest = {call.words[0]};
     std::optional<Fallback> fallback;
     api::ClientAnswer refusal;
+    std::optional<api::ClientAnswer> misrouted;
     for (std::size_t i = 0; i < parts_.size(); ++i) {
       const std::optional<api::ClientAnswer> failure = Take(parts_[i], std::move(call.answers[i]));
       if (!failure) continue;
-      fallback = FallbackAfter(call, *failure);
-      if (!fallback) return call.FailWith(*failure);
-      refusal = *failure;
+      if (!failure->maybe && MisroutingIn(failure->message) != Misrouting::kNone) {
+        misrouted = failure;
+      } else {
+        fallback = FallbackAfter(call, *failure);
+        if (!fallback) return call.FailWith(*failure);
+        refusal = *failure;
+      }
       for (const std::size_t place : parts_[i]) AppendKey(call, place, rest);
     }
+    if (misrouted) return RouteAgain(call, std::move(rest), *misrouted);
     if (!fallback) return ReplyTo(call);
     // A read begins anew. What was written is not written again.
     if (call.command->use == Use::kReads) {
@@ -236,6 +245,15 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
       if (!DivideWrite(call, count_)) return call.FailWith(refusal);
     }
     CountFallback(call, *fallback);
+  }
+
+  void RouteAgain(Call& call, std::vector<Bytes> rest, const api::ClientAnswer& refusal) const {
+    if (call.command->use == Use::kWrites && rest.size() != call.words.size()) {
+      call.words = std::move(rest);
+      call.carried = call.carried.value_or(0) + count_;
+    }
+    call.may_have_written = false;
+    call.FailWith(refusal);
   }
 
   void ReplyTo(Call& call) {
@@ -274,10 +292,19 @@ std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
 }
 
 void Dispatch(Call& call) {
+  if (IsHeld(call))
+    return call.FailWith({.status = api::Status::kBadRequest, .message = Bytes(kHeldForMove)});
+  call.spans_namespaces ? RunAcrossNamespaces(call) : DispatchInNamespace(call);
+}
+
+void DispatchInNamespace(Call& call) {
+  // A count of a namespace would include the copies that a move keeps there.
+  if (call.division && call.division->routing->has_copies && call.command->run.start == CountKeys)
+    return CountByListing(call);
   if (LacksShards(call)) {
     return AskMap(call, [](Call& asked, const api::ClusterMap& map) {
       asked.shards = std::make_shared<const api::ClusterMap>(map);
-      Dispatch(asked);
+      DispatchInNamespace(asked);
     });
   }
   // A PUBLISH that follows nothing need not go to the home.

@@ -24,6 +24,8 @@ namespace meridian::redis {
 // Runs the call, and its followers with it. Those that it leaves without a reply have to be run
 // after it.
 void Dispatch(Call& call);
+// Does that for a call whose keys are all in its present namespace.
+void DispatchInNamespace(Call& call);
 
 // The slot of a call that can share a step with others of its pipeline.
 std::optional<std::uint16_t> SharedSlotOf(const Call& call);

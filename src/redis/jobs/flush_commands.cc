@@ -3,6 +3,7 @@
 // flush.
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_slices.h"
 #include "redis/program.h"
+#include "redis/routing.h"
 #include "redis/text.h"
 #include "types/home/home_slot.h"
 
@@ -35,6 +37,13 @@ struct FlushPlace {
 
 void FlushOn(Call& call, FlushPlace place);
 void SendDeletes(Call& call, FlushPlace place, Deletes deletes);
+
+// Keys are moving, and the flush is routed anew. To repeat what it has done does no harm.
+void FlushAgain(Call& call, const api::ClientAnswer& refusal) {
+  call.carried = 0;
+  call.may_have_written = false;
+  call.FailWith(refusal);
+}
 
 void GoOnFlushing(Call& call, FlushPlace place) {
   if (!place.singles.empty()) {
@@ -71,6 +80,7 @@ void OnDeleted(Call& call, FlushPlace place, const Deletes& deletes) {
     if (is_too_large && !place.left.back().is_linearizable) {
       return DeleteInParts(call, place, deletes[i]);
     }
+    if (MisroutingIn(answer.message) != Misrouting::kNone) return FlushAgain(call, answer);
     if (api::HasFailed(answer.status)) return call.FailWith(answer);
     const std::vector<Bytes> replies = ResultIn(answer).replies;
     if (replies.size() != 1 || !replies[0].starts_with(':')) return call.FailWith(DamagedResult());
@@ -110,6 +120,9 @@ void FlushOn(Call& call, FlushPlace place) {
   if (place.left.back().is_home) {
     const api::Transact flush = HomeTaskOf(place.left.back(), {.task = api::HomeTask::kFlush});
     return call.Ask({flush}, [place = std::move(place)](Call& done) {
+      const std::optional<api::HomeResult> result = api::HomeResultIn(done.answers[0]);
+      if (result && !result->units.empty() && result->units[0].IsMisrouted())
+        return FlushAgain(done, {api::Status::kBadRequest, {}, {}, result->units[0].replies[0]});
       ResultOfHomeTask(done.answers[0]) ? GoOnFlushing(done, place)
                                         : done.FailWith(DamagedResult());
     });
@@ -148,11 +161,16 @@ void Flush(Call& call, std::vector<Database> databases) {
 }
 
 void FlushAll(Call& call) {
-  Flush(call, call.around->databases());
+  std::vector<Database> parts;
+  for (const Database& whole : call.around->databases())
+    std::ranges::move(UsablePartsOf(whole, *call.client), std::back_inserter(parts));
+  Flush(call, std::move(parts));
 }
 
 void FlushDatabase(Call& call) {
-  Flush(call, {call.database});
+  Database whole = call.database;
+  whole.division = call.division;
+  Flush(call, UsablePartsOf(whole, *call.client));
 }
 
 // A refusal undoes the whole transaction or script.
@@ -165,7 +183,7 @@ void FlushInside(Words words, types::HomeSlot& home,
   if (databases.empty())
     return refuse(
         "FLUSHALL in a transaction or script needs all databases in one home, but some are "
-        "elsewhere (see `meridian topology show`); use FLUSHDB");
+        "elsewhere or have prefixes (see `meridian topology show`); use FLUSHDB");
   for (types::HomeDatabase* const database : databases) {
     if (!database->info().allows_flush)
       return refuse(WhyFlushIsRefused(words[0], database->info().name, true));

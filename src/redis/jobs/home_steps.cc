@@ -60,8 +60,10 @@ api::Unit UnitOf(const Call& call) {
       unit.watched.push_back(one->key);
       if (unit.is_transaction) unit.digests.push_back(one->digest.value_or(0));
     }
-    for (const std::vector<Bytes>& words : call.queued->commands) {
-      if (RunsAtHome(words, *call.client)) unit.commands.push_back(words);
+    for (std::size_t place = 0; place < call.queued->commands.size(); ++place) {
+      const std::vector<Bytes>& words = call.queued->commands[place];
+      if (!call.queued->HasRun(place) && RunsAtHome(words, *call.client))
+        unit.commands.push_back(words);
     }
   }
   return unit;
@@ -75,11 +77,19 @@ std::uint64_t WaitedMsOf(const Call& call) {
 
 void ReplyWithUnit(Call& call, api::HomeUnitResult result) {
   call.reply = Reply(call.reply.resp());
+  if (result.IsMisrouted()) {
+    call.may_have_written = false;
+    return call.FailWith(api::Refused(api::Status::kBadRequest, std::move(result.replies[0])));
+  }
   if (result.is_aborted) return call.reply.NullArray();
   if (IsTransaction(call)) {
     std::vector<Bytes> replies;
     auto next = result.replies.begin();
     for (const std::vector<Bytes>& words : call.queued->commands) {
+      if (call.queued->HasRun(replies.size())) {
+        replies.push_back(call.queued->replies[replies.size()]);
+        continue;
+      }
       const bool has_run = RunsAtHome(words, *call.client) && next != result.replies.end();
       replies.push_back(has_run ? std::move(*next++) : Bytes());
       // The connection follows the home to that database.
@@ -316,7 +326,8 @@ bool JoinsHomeStep(const Call& call) {
     return call.command->use != Use::kConnection && RunsAtHome(*call.command, *call.client);
   if (!IsTransaction(call)) return true;
   const auto is_known = [&](const auto& one) {
-    return one->digest && one->space == call.database.space;
+    return one->digest && one->space == call.database.space &&
+           one->committed_moves == call.database.committed_moves;
   };
   const auto runs_there = [&](const auto& words) { return RunsAtHome(words, *call.client); };
   return std::ranges::all_of(call.queued->watched, is_known) &&

@@ -1,11 +1,14 @@
 #include "redis/jobs/info.h"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
 #include "api/pages.h"
 #include "redis/activity.h"
 #include "redis/jobs/home_steps.h"
+#include "redis/routing.h"
 #include "redis/server_facts.h"
 
 namespace meridian::redis {
@@ -15,7 +18,7 @@ namespace {
 constexpr std::uint32_t kHomeCountTimeoutMs = 1000;
 
 using KeyCounts = std::map<std::size_t, KeyTotals>;
-using SpacesByNumber = std::map<std::size_t, std::string>;
+using SpacesByPlace = std::map<std::size_t, std::string>;
 
 bool MayCountKeys(const Call& call, const std::string& space) {
   if (space.empty() || !call.around->check) return !space.empty();
@@ -40,17 +43,23 @@ KeyCounts KeyCountsIn(const std::vector<api::ClientAnswer>& answers,
 }
 
 // Tools take a database that is left out for empty, so one that gave no count shows its last.
-void FillGapsInCounts(KeyCounts& counts, const SpacesByNumber& spaces, Activity& activity) {
-  for (const auto& [number, space] : spaces) {
-    if (counts.contains(number)) {
-      activity.KeepKeyTotals(space, counts.at(number));
+void FillGapsInCounts(KeyCounts& counts, const SpacesByPlace& spaces, Activity& activity) {
+  for (const auto& [place, space] : spaces) {
+    if (counts.contains(place)) {
+      activity.KeepKeyTotals(space, counts.at(place));
     } else if (const std::optional<KeyTotals> last = activity.LastKeyTotals(space)) {
-      counts[number] = *last;
+      counts[place] = *last;
     }
   }
 }
 
-InfoLines KeyspaceLines(const KeyCounts& counts) {
+// `numbers` has the database of each namespace that was counted.
+InfoLines KeyspaceLines(const KeyCounts& of_spaces, const std::vector<std::size_t>& numbers) {
+  KeyCounts counts;
+  for (const auto& [place, count] : of_spaces) {
+    counts[numbers[place]].keys += count.keys;
+    counts[numbers[place]].expiring += count.expiring;
+  }
   InfoLines lines;
   for (const auto& [number, count] : counts) {
     if (count.keys == 0) continue;
@@ -70,13 +79,19 @@ void ReplyWithInfo(Call& call) {
   api::CountKeys count{.is_approximate = true};
   std::vector<std::size_t> of_homes;
   std::vector<std::size_t> others;
-  SpacesByNumber spaces;
+  SpacesByPlace spaces;
+  std::vector<Database> parts;
+  std::vector<std::size_t> numbers;
   const std::vector<Database> databases = call.around->databases();
   for (std::size_t number = 0; number < databases.size(); ++number) {
-    const Database& database = databases[number];
+    std::ranges::move(UsablePartsOf(databases[number], *call.client), std::back_inserter(parts));
+    numbers.resize(parts.size(), number);
+  }
+  for (std::size_t place = 0; place < parts.size(); ++place) {
+    const Database& database = parts[place];
     if (!MayCountKeys(call, database.space)) continue;
-    spaces[number] = database.space;
-    (database.is_home ? of_homes : others).push_back(number);
+    spaces[place] = database.space;
+    (database.is_home ? of_homes : others).push_back(place);
     if (database.is_home) {
       api::Transact step = HomeTaskOf(database, {.task = api::HomeTask::kCount});
       step.options.timeout_ms = kHomeCountTimeoutMs;
@@ -88,11 +103,11 @@ void ReplyWithInfo(Call& call) {
   if (!others.empty()) questions.emplace_back(std::move(count));
   if (questions.empty()) return call.reply.Page(InfoPage(call, {}));
   call.takes_failures = true;
-  call.Ask(std::move(questions), [of_homes, others, spaces](Call& asked) {
+  call.Ask(std::move(questions), [of_homes, others, spaces, numbers](Call& asked) {
     KeyCounts counts = KeyCountsIn(asked.answers, of_homes, others);
     Activity* const activity = asked.around->activity;
     if (activity != nullptr) FillGapsInCounts(counts, spaces, *activity);
-    asked.reply.Page(InfoPage(asked, KeyspaceLines(counts)));
+    asked.reply.Page(InfoPage(asked, KeyspaceLines(counts, numbers)));
   });
 }
 

@@ -17,6 +17,7 @@
 #include "redis/jobs/home_steps.h"
 #include "redis/jobs/steps.h"
 #include "redis/multi.h"
+#include "redis/routing.h"
 #include "redis/script_cache.h"
 #include "redis/text.h"
 
@@ -40,13 +41,14 @@ class Execution : public std::enable_shared_from_this<Execution> {
  public:
   explicit Execution(const Call& call, std::vector<Bytes> replies = {})
       : commands_(call.queued->commands), replies_(std::move(replies)) {
+    if (replies_.empty()) replies_ = call.queued->replies;
     replies_.resize(commands_.size());
   }
 
   void RunAsOne(Call& call, const Unit& watching) {
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < commands_.size(); ++i) {
-      if (SlotAt(i)) places.push_back(i);
+      if (replies_[i].empty() && SlotAt(i)) places.push_back(i);
     }
     places.empty() && watching.watched.empty() ? GoOn(call) : Send(call, watching, {places});
   }
@@ -87,6 +89,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     std::vector<Places> steps;
     std::map<std::uint16_t, std::size_t> step_of_slot;
     for (std::size_t i = next_; i < commands_.size(); ++i) {
+      if (!replies_[i].empty()) continue;
       const std::optional<std::uint16_t> slot = SlotAt(i);
       if (!slot || (database.is_linearizable && !steps.empty() && !step_of_slot.contains(*slot)))
         break;
@@ -121,9 +124,14 @@ class Execution : public std::enable_shared_from_this<Execution> {
                const std::vector<std::uint64_t>& digests) {
     std::string why_not_run;
     std::vector<Bytes> messages;
+    std::optional<api::ClientAnswer> misrouted;
     for (std::size_t step = 0; step < call.answers.size(); ++step) {
       api::ClientAnswer& answer = call.answers[step];
       const Places& places = steps[step];
+      if (!answer.maybe && MisroutingIn(answer.message) != Misrouting::kNone) {
+        misrouted = answer;
+        continue;
+      }
       if (api::HasFailed(answer.status)) {
         call.NoteFailure(answer.status);
         const std::string error = ErrorOf(answer, *call.command);
@@ -142,15 +150,27 @@ class Execution : public std::enable_shared_from_this<Execution> {
       }
       std::ranges::move(result.messages, std::back_inserter(messages));
     }
-    PublishAll(call, std::move(messages), [self = shared_from_this(), why_not_run](Call& told) {
-      why_not_run.empty() ? self->GoOn(told) : self->GiveUp(told, why_not_run);
-    });
+    PublishAll(call, std::move(messages),
+               [self = shared_from_this(), why_not_run, misrouted](Call& told) {
+                 if (!why_not_run.empty()) return self->GiveUp(told, why_not_run);
+                 misrouted ? self->RouteAgain(told, *misrouted) : self->GoOn(told);
+               });
+  }
+
+  // What has run keeps its reply, and the rest follows its keys.
+  void RouteAgain(Call& call, const api::ClientAnswer& refusal) {
+    if (!std::ranges::all_of(replies_, &Bytes::empty)) call.queued->replies = replies_;
+    call.may_have_written = false;
+    call.FailWith(refusal);
   }
 
   void AskForInner(Call& call) {
     call.Ask(std::exchange(inner_.asked, {}), [self = shared_from_this()](Call& asked) {
       Call& inner = self->inner_;
+      if (!inner.then && inner.misrouting != Misrouting::kNone && !inner.carried)
+        return self->RouteAgain(asked, api::Refused(api::Status::kBadRequest, Bytes(kHeldForMove)));
       if (!inner.then) {
+        AddEarlierResults(inner);
         self->replies_[self->next_] = inner.reply.bytes().empty() ? "+OK\r\n" : inner.reply.Take();
         return self->GoOn(asked);
       }
@@ -185,6 +205,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
 void Execute(Call& call) {
   Unit watching;
   for (const auto& one : call.queued->watched) {
+    if (one->committed_moves != call.database.committed_moves) return call.reply.NullArray();
     if (one->space != call.database.space)
       return call.Fail("EXECABORT keys of another database are watched");
     if (!one->digest) return call.reply.NullArray();

@@ -20,8 +20,6 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kTokenAt = 2;  // of a place, behind the placement
-// A cursor of SCAN is this number plus the upper 48 bits of a token.
-constexpr std::uint64_t kCursorBase = std::uint64_t{1} << 52;
 constexpr int kCursorShift = 16;
 constexpr std::int64_t kKeysLeast = 10;       // of a page
 constexpr std::int64_t kElementsLeast = 512;  // as Redis, which returns small ones whole
@@ -37,12 +35,12 @@ Bytes PlaceOfToken(std::uint64_t token, const Database& database) {
 // It is 0 only for the end.
 std::uint64_t CursorOf(ByteView place) {
   if (place.size() < kTokenAt + sizeof(std::uint64_t)) return 0;
-  return kCursorBase + (ReadBigEndian<std::uint64_t>(place.substr(kTokenAt)) >> kCursorShift);
+  return kScanCursorBase + (ReadBigEndian<std::uint64_t>(place.substr(kTokenAt)) >> kCursorShift);
 }
 
 // A number that is no cursor begins anew.
 Bytes PlaceOf(std::uint64_t cursor, const Database& database) {
-  const std::uint64_t upper_bits = cursor - kCursorBase;
+  const std::uint64_t upper_bits = cursor - kScanCursorBase;
   if (upper_bits > UINT64_MAX >> kCursorShift) return {};
   return PlaceOfToken(upper_bits << kCursorShift, database);
 }
@@ -100,7 +98,9 @@ void ReadAllKeys(Call& call, api::ListKeys list, std::function<bool(Call&, api::
 // The same for a home, which matches the pattern itself.
 void ReadKeysOfHome(Call& call, std::uint64_t cursor,
                     std::function<bool(Call&, api::KeyPage&)> take, Call::Then then) {
-  const api::Program list{.task = api::HomeTask::kList, .names = {call.words[1]}, .cursor = cursor};
+  const api::Program list{.task = api::HomeTask::kList,
+                          .names = {call.words.begin() + 1, call.words.end()},
+                          .cursor = cursor};
   api::Transact step = HomeTaskOf(call.database, list);
   if (MayReadNearest(call)) step.options.level = api::Level::kOne;
   call.Ask({std::move(step)},
@@ -211,6 +211,17 @@ void CountKeys(Call& call) {
     Result<api::KeyCount> count = Decode<api::KeyCount>(values.empty() ? ByteView() : values[0]);
     count ? ListUncounted(asked, *std::move(count), {}) : asked.FailWith(DamagedResult());
   });
+}
+
+void CountByListing(Call& call) {
+  const auto count = std::make_shared<std::uint64_t>();
+  const auto take = [count](Call&, const api::KeyPage& page) {
+    *count += page.keys.size();
+    return true;
+  };
+  const auto reply = [count](Call& asked) { asked.reply.Count(*count); };
+  call.database.is_home ? ReadKeysOfHome(call, 0, take, reply)
+                        : ReadAllKeys(call, AllKeysOf(call, {}), take, reply);
 }
 
 void RandomKey(Call& call) {

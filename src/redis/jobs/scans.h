@@ -11,9 +11,13 @@
 
 namespace meridian::redis {
 
+// A cursor of SCAN on merged data is this number plus the upper 48 bits of a token.
+inline constexpr std::uint64_t kScanCursorBase = std::uint64_t{1} << 52;
+
 void ScanKeys(Call& call);
 void KeysMatching(Call& call);
 void CountKeys(Call& call);
+void CountByListing(Call& call);
 void RandomKey(Call& call);
 void ScanEntries(Call& call, Shape shape);
 

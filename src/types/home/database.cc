@@ -30,6 +30,10 @@ HomeKey& HomeDatabase::Open(ByteView name) {
     unit_.rows.Refuse(SlotRefusal::Cause::kInvalid, KeyTooLarge(name.size(), kLargestKeyBytes));
     name = {};
   }
+  if (info_.routing != nullptr && unit_.checks_routes) {
+    if (std::string why = info_.routing->WhyNotIn(info_.space, name); !why.empty())
+      unit_.rows.Refuse(SlotRefusal::Cause::kInvalid, std::move(why));
+  }
   Afford(1);
   const auto at = keys_.find(name);
   return at != keys_.end() ? at->second : keys_.try_emplace(Bytes(name), *this, name).first->second;
@@ -69,12 +73,15 @@ RowListing HomeDatabase::ListKeys(PositionRange range, std::size_t rows_max) {
 }
 
 void HomeDatabase::Flush() {
+  if (info_.routing != nullptr && info_.routing->is_held)
+    unit_.rows.Refuse(SlotRefusal::Cause::kInvalid, std::string(kHeldForMove));
   if (!unit_.AdmitChange()) return;
   SaveKeys();
   keys_.clear();
   if (std::ranges::count(unit_.flushed, info_.name) == 0) unit_.flushed.emplace_back(info_.name);
   if (control().keys == 0) return;
   unit_.has_changed = true;
+  if (unit_.terms.on_change) unit_.terms.on_change(info_.space, std::nullopt);
   HomeControl& changed = ChangeControl();
   ++changed.generation;
   unit_.rows.NoteAffectsAll();

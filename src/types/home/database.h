@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,6 +24,9 @@ struct HomeTerms {
   CommandLimits limits{};
   std::string why_no_room{};  // If this is set, keys may only shrink.
   bool notes_writes = false;  // The effects list the commands that have changed something.
+  bool is_of_move = false;  // The request sees all copies of keys, and writes none that is served.
+  // While keys move, this is called for each key that changes, and without one for a flush.
+  std::function<void(NamespaceId, std::optional<ByteView> key)> on_change{};
 };
 
 inline constexpr std::uint8_t kControlVersion = 1;
@@ -46,8 +50,9 @@ struct HomeUnitState {
   HomeRows& rows;
   const HomeTerms& terms;
   bool may_write = false;
-  bool is_owed = false;      // It puts popped elements back, whatever the limits and the disk are.
-  bool has_changed = false;  // A key was changed.
+  bool is_owed = false;  // It puts popped elements back, whatever the limits and the disk are.
+  bool checks_routes = false;  // It is refused if it opens a key that is not served there.
+  bool has_changed = false;    // A key was changed.
   HomeEffects effects{};
   std::vector<HomeKey*> changed_keys{};  // These have something to notify, in the order of changes.
   std::vector<Bytes> flushed{};          // These are names of databases, for the audit log.

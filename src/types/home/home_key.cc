@@ -127,7 +127,8 @@ KeyState HomeKey::State() {
 }
 
 void HomeKey::NoteChange() {
-  if (change_ || database_.info().keyspace_events.empty()) return;
+  if (change_ || database_.info().keyspace_events.empty() || !database_.info().Serves(name_))
+    return;
   change_ = {
       .had_expired = is_dead_ && stored_ != Stored::kFlushed, .existed = Exists(), .kind = kind_};
   database_.unit().changed_keys.push_back(this);
@@ -149,7 +150,10 @@ KeyChange HomeKey::TakeChange() {
 
 bool HomeKey::Change(Watch watch) {
   HomeUnitState& unit = database_.unit();
+  if (unit.terms.is_of_move && database_.info().Serves(name_))
+    unit.rows.Refuse(SlotRefusal::Cause::kInvalid, "a move writes no key that is served");
   if (!unit.AdmitChange()) return false;
+  if (unit.terms.on_change) unit.terms.on_change(database_.info().space, name_);
   NoteChange();
   for (Tree& tree : std::exchange(dead_trees_, {})) tree.Clear();
   if (std::exchange(is_dead_, false) && stored_ != Stored::kFlushed) ++unit.effects.expired_keys;

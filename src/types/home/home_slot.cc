@@ -72,6 +72,7 @@ HomeKeyPage HomeSlot::ScanKeys(std::uint64_t cursor, std::uint64_t count) {
         std::clamp<std::size_t>(count - page.keys.size(), kScannedRowsLeast, kScannedRowsMax / 2);
     const RowListing listing = database().ListKeys({page.cursor, all.to}, at_once);
     for (const Bytes& name : listing.rows) {
+      if (!terms_.is_of_move && !database().info().Serves(name)) continue;
       if (HomeKey& key = Open(name); key.Exists()) page.keys.push_back(&key);
     }
     page.cursor = listing.until;
@@ -94,6 +95,12 @@ HomeKey* HomeSlot::DrawKey() {
   return nullptr;
 }
 
+bool HomeSlot::SeesPartOfDatabase() {
+  const HomeDatabaseInfo& info = database().info();
+  return unit_.value().checks_routes && info.routing != nullptr &&
+         !info.routing->IsWhole(info.space);
+}
+
 void HomeSlot::Block(Blocking blocking) {
   if (unit_terms_.may_block) blocking_ = std::move(blocking);
 }
@@ -101,7 +108,8 @@ void HomeSlot::Block(Blocking blocking) {
 void HomeSlot::Begin(UnitTerms terms) {
   unit_terms_ = terms;
   rows_.SetIndispensable(terms.is_owed);
-  unit_.emplace(HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed});
+  unit_.emplace(HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed,
+                              terms.checks_routes && !terms_.is_of_move});
   blocking_.reset();
   owed_.clear();
 }

@@ -41,6 +41,7 @@ class HomeSlot final : public OrderedSlot {
     bool may_block = false;    // It is a blocking command by itself.
     bool has_waited = false;
     bool is_owed = false;  // It puts popped elements back, which a full disk must not prevent.
+    bool checks_routes = false;  // A client has named its keys.
   };
 
   // `source` must outlive this object.
@@ -85,6 +86,8 @@ class HomeSlot final : public OrderedSlot {
   bool may_block() const { return unit_terms_.may_block; }
   // A command that has waited takes a key of another type for an empty one.
   bool has_waited() const { return unit_terms_.has_waited; }
+  // Whether a command on all keys would miss some of the database's, or see copies.
+  bool SeesPartOfDatabase();
   // A pop names the command that puts its elements back, in case its client never gets them.
   void Owe(Command command) { owed_.push_back(std::move(command)); }
 

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/database_routing.h"
 #include "base/time.h"
 #include "types/home/layout.h"
 #include "types/slot.h"
@@ -37,6 +38,9 @@ struct HomeDatabaseInfo {
   std::string keyspace_events{};
   std::string_view name{};  // It points into the topology.
   bool allows_flush = false;
+  const DatabaseRouting* routing = nullptr;  // This is null if it serves all of its keys.
+
+  bool Serves(ByteView key) const { return routing == nullptr || routing->ServerOf(key) == space; }
 };
 
 // This is the sequencer's copy. A read that has to wait for the disk finds nothing, and the request

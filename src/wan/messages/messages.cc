@@ -35,6 +35,8 @@ template struct TaggedCodec<wan::CompleteRowRequest>;
 template struct TaggedCodec<wan::Fragment>;
 template struct TaggedCodec<wan::AcknowledgedRequest>;
 template struct TaggedCodec<wan::AcknowledgedAnswer>;
+template struct TaggedCodec<wan::RegionKeyMoveCall>;
+template struct TaggedCodec<wan::RegionKeyMoveReport>;
 template struct TaggedCodec<wan::RegionHomeRequest>;
 template struct TaggedCodec<wan::RegionHomeAnswer>;
 template struct TaggedCodec<wan::RegionPublication>;

@@ -18,6 +18,7 @@
 #include "local/messages/feed_messages.h"
 #include "local/messages/fill_messages.h"
 #include "local/messages/home_messages.h"
+#include "local/messages/key_move_messages.h"
 #include "local/messages/use_messages.h"
 #include "wan/messages/region_audit_messages.h"
 
@@ -338,6 +339,14 @@ struct RegionKeysUsed : local::KeysUsed {
   static constexpr std::uint8_t kNumber = 105;
 };
 
+// These two are from format 6 on too.
+struct RegionKeyMoveCall : local::KeyMoveCall {
+  static constexpr std::uint8_t kNumber = 110;
+};
+struct RegionKeyMoveReport : local::KeyMoveReport {
+  static constexpr std::uint8_t kNumber = 111;
+};
+
 // Some of the dots that the receiver's region lacks, and that the node `source` has trimmed.
 struct RegionTrimmed {
   static constexpr std::uint8_t kNumber = 89;
@@ -478,7 +487,8 @@ using WanMessage =
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
                  LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
                  AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
-                 RegionPublication, RegionHomeLog, RegionKeysUsed>;
+                 RegionKeyMoveCall, RegionKeyMoveReport, RegionPublication, RegionHomeLog,
+                 RegionKeysUsed>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {
