@@ -35,6 +35,7 @@ struct Arguments {
   bool wide = false;
   bool rebuilds = false;
   bool returns = false;
+  bool moves = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -123,6 +124,10 @@ const std::map<std::string, sim::Plant> kPlants{
     {"serve-on-return", sim::Plant::kServeOnReturn},
     {"mint-unasked", sim::Plant::kMintUnasked},
     {"open-lost-homes", sim::Plant::kOpenLostHomes},
+    {"forget-changes", sim::Plant::kForgetChanges},
+    {"hide-restarts", sim::Plant::kHideRestarts},
+    {"skip-drain", sim::Plant::kSkipDrain},
+    {"confirm-early", sim::Plant::kConfirmEarly},
 };
 
 constexpr const char* kFooter =
@@ -150,6 +155,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
   options.returns = arguments.returns;
+  options.moves = arguments.moves;
   options.failovers = arguments.failovers;
   options.crowds = arguments.crowds;
   options.nearest = arguments.nearest;
@@ -175,6 +181,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
   if (arguments.returns) command += " --returns";
+  if (arguments.moves) command += " --moves";
   if (arguments.failovers) command += " --failovers";
   if (arguments.crowds) command += " --crowds";
   if (arguments.nearest) command += " --nearest";
@@ -356,6 +363,9 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
          "links work one way or lose messages, or a clock is wrong, and clients use every level")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log", "--outages", "--nearest", "--returns");
+  app.add_flag("--moves", arguments.moves, "prefixes move between homes and merged data")
+      ->excludes(homes, rebuilds, failovers)
+      ->excludes("--home-log", "--outages", "--nearest", "--returns", "--links");
 }
 
 }  // namespace

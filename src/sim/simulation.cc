@@ -36,6 +36,7 @@
 #include "sim/faults/region_plan.h"
 #include "sim/faults/upgrade_plan.h"
 #include "sim/homes/home_trial.h"
+#include "sim/moves/move_run.h"
 #include "sim/order_workload.h"
 #include "sim/outages/outage_run.h"
 #include "sim/pair_workload.h"
@@ -582,6 +583,7 @@ RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
     return RunFailovers(seed, options);
   if (options.outages || options.links || IsOfOutages(options.plant))
     return RunOutages(seed, options);
+  if (options.moves || IsOfMoves(options.plant)) return RunMoves(seed, options);
   if (options.returns || IsOfReturns(options.plant)) return RunReturns(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }

@@ -39,6 +39,8 @@ struct RunOptions {
   // Whole regions stop, and return on their disks, on snapshots or on empty ones, in a run of its
   // own kind (return_run.h).
   bool returns = false;
+  // Prefixes move between namespaces, in a run of its own kind (moves/move_run.h).
+  bool moves = false;
   // A home has standbys, and its region is cut off, wiped or left, in a run of its own kind
   // (failover_run.h).
   bool failovers = false;

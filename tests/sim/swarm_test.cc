@@ -78,11 +78,12 @@ TEST_P(ListedSeedsTest, KeepThePromisesNow) {
     for (std::string flag; text >> flag;) {
       ASSERT_TRUE(flag == "--cold" || flag == "--homes" || flag == "--redis" ||
                   flag == "--failovers" || flag == "--crowds" || flag == "--nearest" ||
-                  flag == "--returns")
+                  flag == "--returns" || flag == "--moves")
           << line;
       if (flag == "--failovers") options = {.failovers = true};
       if (flag == "--nearest") options = {.nearest = true};
       if (flag == "--returns") options = {.returns = true};
+      if (flag == "--moves") options = {.moves = true};
       if (flag == "--crowds") options.crowds = true;
       if (flag == "--cold") options.cold = true;
       if (flag == "--homes") options.homes = true;

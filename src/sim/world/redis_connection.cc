@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
+#include "redis/databases.h"
 #include "redis/program.h"
 #include "topology/merged_databases.h"
 
@@ -39,6 +40,8 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
   around.limits = [limits] { return limits; };
   around.write_bytes = options_.write_bytes;
   around.databases = [this] {
+    if (options_.spaces.empty() && cluster_.at(node_).up())
+      return redis::DatabasesIn(cluster_.ring_node(node_).ring());
     const topology::Topology& topology = cluster_.topology();
     std::vector<redis::Database> databases;
     for (const std::string& name : options_.spaces) {
@@ -103,7 +106,8 @@ void RedisConnection::Advance() {
     }
   }
   const topology::Topology& topology = cluster_.topology();
-  const bool is_of_home = topology.HomeOf(*topology.FindNamespace(options_.spaces[0])) != nullptr;
+  const bool is_of_home = options_.spaces.empty() ||
+                          topology.HomeOf(*topology.FindNamespace(options_.spaces[0])) != nullptr;
   is_of_home ? Write() : Deliver(conversation_.TakeReplies());
   if (conversation_.NextDeadline() == kNever || std::exchange(asks_again_, true)) return;
   cluster_.queue().After(kAskAgainAfter, [self = shared_from_this()] {

@@ -29,7 +29,7 @@ struct RedisConnectionOptions {
   std::function<void()> on_fallback{};
   // Otherwise node 1 sends a step twice whenever its reply is larger than those before it.
   bool has_usual_room = false;
-  std::vector<std::string> spaces{"last"};  // These are its databases, by number.
+  std::vector<std::string> spaces{"last"};  // These are its databases, or else the ring's are.
   Duration write_time{};                    // Replies of a home take so long to reach the client.
   // Connections that are made from the same options count as those of one thread.
   std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();

@@ -6,9 +6,11 @@
 #include "local/messages/upgrade_messages.h"
 #include "local/messages/view_messages.h"
 #include "redis/home_receipts.h"
+#include "redis/jobs/key_copier.h"
 #include "sim/world/planted_bugs.h"
 #include "sim/world/planted_health.h"
 #include "sim/world/planted_homes.h"
+#include "sim/world/planted_moves.h"
 #include "sim/world/planted_programs.h"
 #include "sim/world/planted_reads.h"
 #include "sim/world/planted_starts.h"
@@ -50,6 +52,10 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideMembers: return HideMembers;
     case Plant::kClearEarly: return ClearEverybody;
     case Plant::kHideGaps: return HideGaps;
+    case Plant::kForgetChanges: return ForgetChanges;
+    case Plant::kHideRestarts: return HideRestarts;
+    case Plant::kSkipDrain: return SkipDrain;
+    case Plant::kConfirmEarly: return ConfirmEarly;
     case Plant::kHideHealth: return HideHealth;
     case Plant::kTrustLinks: return ClaimToHear;
     case Plant::kUnfitStandbys: return CallStandbysUnfit;
@@ -360,6 +366,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
+  options.make_copier = redis::MakeKeyCopier;
   options.interpreter = [this, process, run = InterpreterOf(options_.plant)](
                             const api::Transact& step, Moment now, types::OrderedSlot& slot) {
     if (options_.run_time && !HasRunInHome(step, slot)) at(process).Occupy(options_.run_time(step));
