@@ -81,7 +81,7 @@ constexpr std::pair<ByteView, ByteView> kMarksOfCommands[] = {
     {"stale", "cluster| script|load"},
     {"noscript", "role wait waitaof client| config| script|"},
     {"allow_busy", "script|kill"},
-    {"admin", "monitor client|kill client|list client|no-evict config| slowlog|"},
+    {"admin", "monitor client|kill client|list client|no-evict config| script|show slowlog|"},
     {"@admin @dangerous", "role"},
     {"@dangerous", "flushall flushdb info keys"},
     {"@keyspace", "dbsize flushall flushdb object|help"},
@@ -138,7 +138,7 @@ constexpr std::pair<int, ByteView> kSubcommandsByArity[] = {
     {3,
      "client|no-evict client|no-touch client|reply client|setname cluster|keyslot "
      "object|encoding object|freq object|idletime object|refcount script|debug script|load "
-     "xinfo|groups"},
+     "script|show xinfo|groups"},
     {-3, "client|kill config|get memory|usage script|exists xinfo|stream"},
     {4, "client|setinfo xgroup|destroy xinfo|consumers"},
     {-4, "command|getkeys command|getkeysandflags config|set"},

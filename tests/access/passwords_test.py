@@ -26,6 +26,7 @@ class PasswordsTest(SandboxTest):
             client("AUTH", *login)
             self.assertEqual(client("INCR", "n"), number)
         self.assertRaisesRegex(OSError, "NOPERM", client, "MONITOR")
+        self.assertRaisesRegex(OSError, "NOPERM", client, "SCRIPT", "SHOW", "0" * 40)
         self.assertRaises(OSError, self.connect(7131), "AUTH", "old-word")
         self.assertEqual("401", self.shell(
             f"curl -s --noproxy '*' -o /dev/null -w '%{{http_code}}' --cacert {ADMIN} "

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "redis/client_rights.h"
 #include "redis/command_description.h"
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
@@ -159,6 +160,17 @@ void LoadScript(Call& call, ScriptCache& scripts) {
   call.reply.Text(scripts.Add(script, IsReadOnly(*call.client)));
 }
 
+// MONITOR shows only the digest of most scripts. The text may be of any client.
+void ShowScript(Call& call, ScriptCache& scripts) {
+  if (call.words.size() != 3)
+    return call.Fail("ERR wrong number of arguments for 'script|show' command");
+  if (!IsAdminOfAll(*call.client, *call.around)) return call.Fail(kNeedsAdminOfAll);
+  std::vector<Bytes> words = {"evalsha", call.words[2]};
+  scripts.Resolve(words);
+  if (FindCommand(words[0])->Has(kByDigest)) return call.Fail("NOSCRIPT No matching script.");
+  call.reply.Text(words[1]);
+}
+
 void AboutScripts(Call& call) {
   if (AsksForHelp(call.words)) return ReplyWithSubcommands(*call.command, call.reply);
   ScriptCache none;
@@ -166,6 +178,7 @@ void AboutScripts(Call& call) {
   const Bytes what = Lower(call.words[1]);
   if (call.words.back().size() > Script::kBytesMax) return call.Fail(kLongScript);
   if (what == "load") return LoadScript(call, scripts);
+  if (what == "show") return ShowScript(call, scripts);
   if (what == "debug") {
     const bool is_off = call.words.size() == 3 && IsWord(call.words[2], "no");
     return is_off ? call.reply.Ok()
@@ -197,7 +210,9 @@ constexpr RedisCommand kScriptCommands[] = {
      "Executes a read-only Lua script by its SHA1.", kScripted, kScript | kByDigest | kUnsequenced},
     {"script", -2, Use::kConnection, 0, 0, 0, AboutScripts, "scripting",
      "A container for Lua script commands.",
-     "each node has its own scripts; KILL finds none running; DEBUG takes only NO", kScript},
+     "each node has its own scripts; KILL finds none running; DEBUG takes only NO; SHOW is as in "
+     "Valkey, for admins",
+     kScript},
 };
 
 }  // namespace
