@@ -45,6 +45,9 @@ class RedisStore final : public KeyStore {
   bool has_mixed_keys(std::uint32_t database) const override { return IsActiveActive(database); }
   bool lacks_sequences(std::uint32_t database) const override { return IsActiveActive(database); }
 
+  // These are the shards, and how they are reached.
+  const std::vector<io::redis::RedisUrl>& servers() const { return shards_; }
+  const io::redis::RedisTls& tls() const { return options_.tls; }
   // Opens one more connection to each shard.
   Result<std::vector<std::unique_ptr<io::redis::RedisLink>>> OpenLinks();
 

@@ -15,27 +15,24 @@
 #include "cli/transfer/dump_server.h"
 #include "cli/transfer/left_behind.h"
 #include "cli/transfer/region_deadlines.h"
+#include "cli/transfer/server_arguments.h"
 #include "cli/transfer/transfer_runs.h"
 #include "cli/transfer/unexported.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
-#include "io/process/this_process.h"
 #include "topology/databases.h"
 
 namespace meridian::cli {
 namespace {
 
-struct TransferArguments {
-  std::string url;
+struct TransferArguments : ServerArguments {
   std::string region;
   std::optional<std::uint32_t> database;
   std::string pattern = "*";
   std::string checkpoint;
-  std::string authority_file;
   std::string server_program;
   std::optional<std::uint32_t> dump_database;
   std::vector<std::string> without;
-  io::redis::RedisTls tls;
   bool exports = false;
   bool replaces = false;
   bool merges = false;
@@ -46,10 +43,6 @@ struct TransferArguments {
 
 void TellWaiting(const Error& error) {
   Complain("the copy is held up, so do not switch: " + Escaped(error.message));
-}
-
-std::string PasswordOfEnvironment() {
-  return io::EnvironmentVariable("REDISCLI_AUTH").value_or("");
 }
 
 // Any other text may be a mistyped URL with a password, which no error may repeat.
@@ -73,25 +66,11 @@ Result<RedisStoreOptions> OutsideOptionsOf(const TransferArguments& arguments) {
   if (NamesDump(arguments)) return DumpOptionsOf(arguments);
   if (!arguments.server_program.empty() || arguments.dump_database)
     return Fail(ErrorCode::kInvalidArgument, "--redis-server and --dump-db need an RDB file");
-  Result<io::redis::RedisUrl> url = io::redis::ParseRedisUrl(arguments.url);
-  if (!url) return url.failure();
-  if (url->password.empty()) url->password = PasswordOfEnvironment();
-  RedisStoreOptions options{{*url}, arguments.tls};
-  options.is_source = !arguments.exports;
-  options.needs_primary = arguments.follows;
-  options.on_wait = TellWaiting;
-  if (options.tls.key_file.empty()) options.tls.key_file = options.tls.certificate_file;
-  if (!url->uses_tls && !(arguments.authority_file + options.tls.key_file).empty()) {
-    return Fail(ErrorCode::kInvalidArgument,
-                "--cacert, --cert and --key need a URL with rediss://");
-  }
-  if (arguments.authority_file.empty()) return options;
-  Result<Bytes> authorities = io::ReadFile(arguments.authority_file);
-  if (!authorities || authorities->empty()) {
-    return Fail(ErrorCode::kInvalidArgument,
-                authorities ? arguments.authority_file + " is empty" : authorities.error().message);
-  }
-  options.tls.authorities = std::move(*authorities);
+  Result<RedisStoreOptions> options = StoreOptionsOf(arguments);
+  if (!options) return options;
+  options->is_source = !arguments.exports;
+  options->needs_primary = arguments.follows;
+  options->on_wait = TellWaiting;
   return options;
 }
 
@@ -289,7 +268,7 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
 }
 
 void AddOutsideOptions(CLI::App& command, TransferArguments& arguments) {
-  const std::string url = "redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]";
+  const std::string url = kRedisUrlForm;
   command.add_option("URL", arguments.url, arguments.exports ? url : url + ", or an RDB file")
       ->required();
   if (arguments.exports) {
@@ -336,12 +315,7 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
       ->excludes(checkpoint);
   command.add_flag("--yes,-y", arguments->yes,
                    "Change keys that this run did not write without asking, as --replace does");
-  command.add_option("--cacert", arguments->authority_file,
-                     "The CA of the Redis server's certificate (default: the system's)");
-  CLI::Option* const certificate = command.add_option("--cert", arguments->tls.certificate_file,
-                                                      "A client certificate for Redis");
-  command.add_option("--key", arguments->tls.key_file, "The private key of that certificate")
-      ->needs(certificate);
+  AddTlsOptions(command, *arguments);
   command.footer(
       std::string(
           "REDISCLI_AUTH can hold the password. Exit code 1 means that keys are "
