@@ -15,6 +15,7 @@
 #include "cli/admin/upgrade_command.h"
 #include "cli/admin/view_commands.h"
 #include "cli/admin/where_command.h"
+#include "cli/advise/advise_command.h"
 #include "cli/backup/backup_commands.h"
 #include "cli/choice_option.h"
 #include "cli/command_line.h"
@@ -78,6 +79,7 @@ int Run(int argc, char** argv) {
   cli::AddBatchCommand(app, common, exit_code);
   cli::AddBulkCommands(app, common, exit_code);
   cli::AddRedisCommands(app, common, exit_code);
+  cli::AddAdviseCommand(app, common, exit_code);
   cli::AddViewCommands(app, common, exit_code);
   cli::AddTopologyCommand(app, common, exit_code);
   cli::AddRegionCommand(app, common, exit_code);
