@@ -50,7 +50,7 @@ class AdviseTest(SandboxTest):
         client = self.redis(7390, "--requirepass word")
         client("AUTH", "word")
         report = self.advise("redis://:word@127.0.0.1:7390", client)
-        self.assertIn("app: {id: 1, placement: ordered, database: 0}", report["lines"])
+        self.assertIn("app: {id: 2, placement: ordered, database: 0}", report["lines"])
         self.says("meridian advise redis://:wrong@127.0.0.1:7390", 2, "WRONGPASS")
         client("ACL", "SETUSER", "default", "-monitor")
         self.says("meridian advise redis://:word@127.0.0.1:7390", 2, "refuses MONITOR")

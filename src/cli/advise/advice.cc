@@ -145,6 +145,12 @@ bool IsIndivisible(const PrefixNode& node) {
           KnownPrefixOf(node.prefix) != nullptr);
 }
 
+// All that an application stores follows the empty prefix, and all that it caches follows a
+// version.
+bool IsTooGeneral(const Bytes& prefix) {
+  return prefix.empty() || IsVersionSegment(SegmentsOf(prefix).back());
+}
+
 // Whether a longer prefix names a feature of the application, and is no part of an id.
 bool IsFeature(const PrefixNode& parent, const Evidence& whole, ByteView segment,
                const Evidence& part) {
@@ -156,12 +162,8 @@ bool IsFeature(const PrefixNode& parent, const Evidence& whole, ByteView segment
   if (parent.children.size() > kFeaturesMax &&
       SightingsIn(part) * kSharesOfACrowd < SightingsIn(whole))
     return false;
-  return part.IsVaried() && (!parent.own.has_ids || part.key_hashes.size() > 1);
-}
-
-// A version is followed by all that the application caches, so it is no prefix of its own.
-bool EndsWithVersion(const Bytes& prefix) {
-  return prefix.empty() || IsVersionSegment(SegmentsOf(prefix).back());
+  return part.IsVaried() &&
+         (!parent.own.has_ids || part.key_hashes.size() > 1 || IsTooGeneral(parent.prefix));
 }
 
 void Divide(const PrefixNode& node, std::vector<PrefixAdvice>& entries) {
@@ -182,7 +184,7 @@ void Divide(const PrefixNode& node, std::vector<PrefixAdvice>& entries) {
       rest.Add(part);
     }
   }
-  if (!EndsWithVersion(node.prefix)) {
+  if (!IsTooGeneral(node.prefix)) {
     PrefixAdvice as_one = JudgedPrefix(node.prefix, Extent::kPrefix, whole);
     if (features.empty() || (rest.IsVaried() && as_one.IsAdvised()))
       return entries.push_back(std::move(as_one));

@@ -154,7 +154,7 @@ View AdviceView(const Observation& observation) {
   for (const std::string& warning : warnings) view.text += "  " + warning + '\n';
   view.text +=
       lines.empty()
-          ? "\nThere is nothing to make local.\n"
+          ? "\nThe sample shows no further prefix to make local.\n"
           : "\nFor the topology file, if the sample had all that the application does:\n\n" + lines;
   return view;
 }

@@ -61,7 +61,11 @@ class FreeNames {
 class LineWriter {
  public:
   explicit LineWriter(const DatabaseLayout* layout) : layout_(layout) {
-    if (layout == nullptr) return;
+    if (layout == nullptr) {
+      of_namespaces_.Reserve(
+          std::vector<Namespace>{{.id = {1}, .name = "default", .placement = {}}});
+      return;
+    }
     of_namespaces_.Reserve(layout->topology.namespaces);
     of_namespaces_.Reserve(layout->topology.retired);
     of_placements_.Reserve(layout->topology.placements);
@@ -194,6 +198,9 @@ DatabaseLayout LayoutOfDatabases(Topology topology) {
 const Namespace* DatabaseLayout::OwnerOf(std::uint32_t database, ByteView prefix) const {
   const std::vector<const Namespace*> databases = topology::DatabasesOf(topology);
   const Namespace* owner = database < databases.size() ? databases[database] : nullptr;
+  for (const Namespace& space : topology.namespaces) {
+    if (space.database == database && !prefixes.contains(space.id)) owner = &space;
+  }
   std::size_t longest = 0;
   for (const auto& [id, list] : prefixes) {
     const Namespace* const space = topology.FindNamespace(id);

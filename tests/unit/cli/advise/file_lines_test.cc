@@ -25,8 +25,9 @@ class FileLinesTest : public SampleFixture {
               id + ", http: 4, ring: 5, wan: 6}}}\n";
     }
     text += "placements: {" + placements +
-            "}\nnamespaces: {app: {id: 1, placement: ordered, database: 0" + settings + '}' +
-            namespaces + "}\n";
+            "}\nnamespaces: {default: {id: 9, placement: ordered, database: 9}, app: {id: 1, "
+            "placement: ordered, database: 0" +
+            settings + '}' + namespaces + "}\n";
     auto parsed = topology::ParseTopology(text);
     if (const auto* const mistakes = std::get_if<1>(&parsed))
       ADD_FAILURE() << topology::FormatMistakes("file", *mistakes);
@@ -87,8 +88,8 @@ TEST_F(FileLinesTest, WithoutATopologyEachDatabaseAlsoGetsItsHome) {
   Sees("lpush jobs x", "b", 3);
   const std::string lines = FileLinesFor(Advice(), nullptr);
   EXPECT_THAT(
-      lines, HasSubstr("  app: {id: 1, placement: ordered, database: 0}\n  local-strict: {id: 2,"));
-  EXPECT_THAT(lines, HasSubstr("  db3: {id: 3, placement: ordered, database: 3}\n"));
+      lines, HasSubstr("  app: {id: 2, placement: ordered, database: 0}\n  local-strict: {id: 3,"));
+  EXPECT_THAT(lines, HasSubstr("  db3: {id: 4, placement: ordered, database: 3}\n"));
 }
 
 TEST_F(FileLinesTest, TheWaitFollowsTheHomeWhereverItIsNow) {
