@@ -82,7 +82,7 @@ std::string CommandsOfFinding(const FindingRule& rule, const std::set<std::strin
 }
 
 void JudgeFindings(PrefixAdvice& advice) {
-  constexpr std::size_t kFindingsNamed = 2;
+  static constexpr std::size_t kFindingsNamed = 2;
   const auto& findings = advice.evidence.findings;
   for (const FindingRule& rule : kFindingRules) {
     if (findings.contains(rule.finding)) advice.merging = std::max(advice.merging, rule.merging);

@@ -81,9 +81,11 @@ class Listening {
 Result<Duration> Monitor(std::vector<MonitoredServer>& servers, Duration time,
                          TrafficSample& sample) {
   std::vector<std::future<Result<std::unique_ptr<RedisLink>>>> opening;
+  opening.reserve(servers.size());
   for (const MonitoredServer& server : servers)
     opening.push_back(std::async(std::launch::async, OpenMonitor, server));
   std::vector<Result<std::unique_ptr<RedisLink>>> links;
+  links.reserve(servers.size());
   for (auto& one : opening) links.push_back(one.get());
   if (std::ranges::none_of(links, [](const auto& link) { return link.has_value(); }))
     return links.front().failure();
@@ -93,6 +95,7 @@ Result<Duration> Monitor(std::vector<MonitoredServer>& servers, Duration time,
   const Instant began = io::Now().monotonic;
   Listening listening(sample, began + time);
   std::vector<std::future<void>> following;
+  following.reserve(servers.size());
   for (std::size_t i = 0; i < servers.size(); ++i) {
     following.push_back(std::async(std::launch::async, [&, i] {
       const Result<std::unique_ptr<RedisLink>> link = std::move(links[i]);

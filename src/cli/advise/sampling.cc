@@ -27,6 +27,7 @@ using StoresByDatabase = std::map<std::uint32_t, KeyStore*>;
 Result<std::vector<ParsedReply>> AskAboutKeys(KeyStore& store, std::uint32_t database,
                                               const Bytes& command, std::span<const Bytes> keys) {
   std::vector<CommandWords> commands;
+  commands.reserve(keys.size());
   for (const Bytes& key : keys) commands.push_back({command, key});
   Result<std::vector<ParsedReply>> replies = store.Ask(database, commands);
   if (!replies) return replies;
@@ -78,6 +79,7 @@ void FetchScripts(const std::vector<MonitoredServer>& servers, TrafficSample& sa
     if (!server.failure.empty()) continue;
     const auto link = RedisLink::Open(server.url, server.tls);
     std::vector<CommandWords> commands;
+    commands.reserve(digests.size());
     for (const Bytes& digest : digests) commands.push_back({"SCRIPT", "SHOW", digest});
     if (!link || !(*link)->Send(commands)) continue;
     for (std::size_t i = 0; i < commands.size(); ++i) {
@@ -176,6 +178,7 @@ std::vector<MonitoredServer> ServersOfSystem(const topology::Topology& topology)
     }
   }
   std::vector<std::future<void>> tried;
+  tried.reserve(servers.size());
   for (MonitoredServer& server : servers) {
     tried.push_back(std::async(std::launch::async, [&server] {
       const auto link = RedisLink::Open(server.url, server.tls);

@@ -14,7 +14,7 @@ class AdviceTest : public SampleFixture {
  protected:
   // It is an id as express-session makes them.
   static std::string RandomId(int number) {
-    constexpr ByteView kLetters =
+    static constexpr ByteView kLetters =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
     std::string id;
     for (std::uint64_t i = 0; i < 32; ++i) id += kLetters[HashOf(std::to_string(number), i) % 64];
@@ -174,13 +174,14 @@ TEST_F(AdviceTest, AScriptIsJudgedByItsTextEvenIfThatComesLater) {
   const std::string lock =
       "for i, key in ipairs(KEYS) do if redis.call('exists', key) == 1 then return 0 end end "
       "for i, key in ipairs(KEYS) do redis.call('set', key, ARGV[1], 'PX', ARGV[2]) end";
+  const std::string reader =
+      "local key = KEYS[1] return redis.call('get', key) -- redis.call('del', key)";
   const std::string reentrant =
       "redis.call('hincrby', KEYS[1], ARGV[1], 1) redis.call('pexpire', KEYS[1], 9)";
   SeesAll({"evalsha " + io::redis::Sha1Of(limiter_) + " 1 rlflx:10.0.0.1 1 9",
            "evalsha " + Bytes(40, 'f') + " 1 unknown:11", "eval \"" + lock + "\" 1 app:mutex me 9",
            "eval \"" + reentrant + "\" 1 again:11 me", "setex app:page:11 9 x",
-           "eval \"local key = KEYS[1] return redis.call('get', key) -- redis.call('del', key)\" 1 "
-           "app:page:11"});
+           "eval \"" + reader + "\" 1 app:page:11"});
   EXPECT_EQ(sample_.UnreadScripts().size(), 2U);
   sample_.AddScript(limiter_);
   EXPECT_THAT(Verdicts(), UnorderedElementsAre("rlflx:* loose", "unknown:* no", "app:* (others) no",
@@ -216,10 +217,9 @@ TEST_F(AdviceTest, AScriptWithoutATextIsJudgedByAllThatRedisShowsOfIt) {
 }
 
 TEST_F(AdviceTest, AScriptThatBuildsKeysKeepsAllThatItMayReachInTheHome) {
+  const std::string script = "local rcall = redis.call rcall('get', 'named:' .. ARGV[2])";
   SeesAll({"setex bull:mail:de:11 9 x", "setex given:11 9 x", "setex named:11 9 x",
-           "setex sess:11 9 x",
-           "eval \"local rcall = redis.call rcall('get', 'named:' .. ARGV[2])\" 1 bull:mail:wait "
-           "given: secret:11"});
+           "setex sess:11 9 x", "eval \"" + script + "\" 1 bull:mail:wait given: secret:11"});
   EXPECT_THAT(Verdicts(),
               UnorderedElementsAre("bull:mail:* no", "given:* no", "named:* no", "sess:* strict"));
 }

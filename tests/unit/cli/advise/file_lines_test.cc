@@ -17,13 +17,13 @@ class FileLinesTest : public SampleFixture {
   // The regions are a, b and c. Database 0 is the namespace `app`, in the placement `ordered`.
   static DatabaseLayout LayoutWith(const std::string& placements, const std::string& settings = "",
                                    const std::string& namespaces = "") {
-    std::string text = "system: test\nregions:\n";
-    for (const std::string id : {"1", "2", "3"}) {
-      const std::string name(1, static_cast<char>(id[0] - '1' + 'a'));
-      text += "  " + name + ": {id: " + id + ", nodes: {" + name + "-1: {id: 1, rack: r, host: h" +
-              id + ", http: 1, ring: 2, client: 3}}, gateways: {" + name + "-gw: {id: 1, host: h" +
-              id + ", http: 4, ring: 5, wan: 6}}}\n";
-    }
+    const auto region = [](const std::string& name, const std::string& id) {
+      return "  " + name + ": {id: " + id + ", nodes: {" + name +
+             "-1: {id: 1, rack: r, host: " + name + ", http: 1, ring: 2, client: 3}}, gateways: {" +
+             name + "-gw: {id: 1, host: " + name + ", http: 4, ring: 5, wan: 6}}}\n";
+    };
+    std::string text =
+        "system: test\nregions:\n" + region("a", "1") + region("b", "2") + region("c", "3");
     text += "placements: {" + placements +
             "}\nnamespaces: {default: {id: 9, placement: ordered, database: 9}, app: {id: 1, "
             "placement: ordered, database: 0" +
