@@ -36,6 +36,7 @@ struct Arguments {
   bool rebuilds = false;
   bool returns = false;
   bool moves = false;
+  bool pubsub = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -121,6 +122,10 @@ const std::map<std::string, sim::Plant> kPlants{
     {"need-no-dots", sim::Plant::kNeedNoDots},
     {"need-no-entries", sim::Plant::kNeedNoEntries},
     {"fresh-standbys", sim::Plant::kFreshStandbys},
+    {"forget-dependencies", sim::Plant::kForgetDependencies},
+    {"forget-earlier", sim::Plant::kForgetEarlier},
+    {"forget-positions", sim::Plant::kForgetPositions},
+    {"keep-old-counts", sim::Plant::kKeepOldCounts},
     {"serve-on-return", sim::Plant::kServeOnReturn},
     {"mint-unasked", sim::Plant::kMintUnasked},
     {"open-lost-homes", sim::Plant::kOpenLostHomes},
@@ -156,6 +161,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.rebuilds = arguments.rebuilds;
   options.returns = arguments.returns;
   options.moves = arguments.moves;
+  options.pubsub = arguments.pubsub;
   options.failovers = arguments.failovers;
   options.crowds = arguments.crowds;
   options.nearest = arguments.nearest;
@@ -182,6 +188,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.rebuilds) command += " --rebuilds";
   if (arguments.returns) command += " --returns";
   if (arguments.moves) command += " --moves";
+  if (arguments.pubsub) command += " --pubsub";
   if (arguments.failovers) command += " --failovers";
   if (arguments.crowds) command += " --crowds";
   if (arguments.nearest) command += " --nearest";
@@ -364,6 +371,10 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log", "--outages", "--nearest", "--returns");
   app.add_flag("--moves", arguments.moves, "prefixes move between homes and merged data")
+      ->excludes(homes, rebuilds, failovers)
+      ->excludes("--home-log", "--outages", "--nearest", "--returns", "--links");
+  app.add_flag("--pubsub", arguments.pubsub,
+               "clients write and publish, and subscribers read the keys at once")
       ->excludes(homes, rebuilds, failovers)
       ->excludes("--home-log", "--outages", "--nearest", "--returns", "--links");
 }

@@ -13,7 +13,7 @@ endfunction()
 set(MERIDIAN_JOINED_ROOMS
   "io/asio io/emulator io/loop io/tcp io/wan io/zmq"
   "wan wan/audit wan/feed wan/lifecycle wan/messages wan/shipping"
-  "node node/eviction node/homes node/listings node/moves node/requests node/transactions"
+  "node node/eviction node/homes node/listings node/moves node/pubsub node/requests node/transactions"
   "redis redis/commands redis/lua redis/sentinel"
   "cli cli/bench cli/data cli/sandbox"
   "cli/backup cli/migrate cli/transfer"

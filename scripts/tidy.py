@@ -117,6 +117,15 @@ UNTESTED_FILES = {
     "node/client_service_peers.cc": "tests/unit/node/client_service_test.cc",
     "node/client_service_nearest.cc": "tests/scenario/nearest_reads_test.cc",
     "node/requests/own_writes.cc": "tests/scenario/nearest_reads_test.cc",
+    "base/glob.cc": "tests/unit/redis/text_test.cc",
+    "redis/channel_rights.cc": "tests/unit/redis/pubsub_commands_test.cc",
+    "redis/conversation_messages.cc": "tests/scenario/pubsub_test.cc",
+    "node/requests/heard_writes.cc": "tests/scenario/pubsub_test.cc",
+    "node/pubsub/dependency_finder.cc": "tests/scenario/pubsub_test.cc",
+    "node/pubsub/held_publications.cc": "tests/scenario/pubsub_test.cc",
+    "node/pubsub/own_subscribers.cc": "tests/scenario/pubsub_test.cc",
+    "node/pubsub/remote_subscribers.cc": "tests/scenario/pubsub_test.cc",
+    "node/pubsub/seen_poll.cc": "tests/scenario/pubsub_test.cc",
     "node/requests/forwarder_groups.cc": "tests/scenario/step_groups_test.cc",
     "node/requests/step_groups.cc": "tests/scenario/step_groups_test.cc",
     "node/ordered_requests.cc": "tests/scenario/sequencer_test.cc",
@@ -361,7 +370,8 @@ CONTINUATION = re.compile(r"(?:\.|->)(?:Ask\s*\(|(?:then|asked|answers)\b)|\bThe
 HANDLER_HEAD = re.compile(r"\b(?:Slot|OpenKey)&")
 BEYOND_A_HANDLER = re.compile(r"\bapi::\w+|\b(?:Call|function)\b")
 # They carry the requests of jobs to the node, and the answers back.
-JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.", "src/redis/conversation_requests.")
+JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.", "src/redis/conversation_messages.",
+               "src/redis/conversation_requests.")
 
 
 def straight_handlers(file):

@@ -55,6 +55,7 @@ Need NeedOf(const AdminCommand& command) {
                    [](const RescueRegion&) { return System(Role::kAdmin); },
                    [](const Broadcast&) { return System(Role::kWrite); },
                    [](const AnswerNotice&) { return System(Role::kAdmin); },
+                   [](const ChangeSubscribers&) { return Need{.is_internal = true}; },
                    [](const SettlePops&) { return Need{.is_internal = true}; },
                    [](const OrderHome& m) {
                      return System(m.order == HomeOrder::kReport ? Role::kMonitor : Role::kAdmin);

@@ -21,7 +21,7 @@ concept Unlogged =
     OneOf<T, GetStatus, GetMetrics, GetReadiness, GetCopy, GetTopology, GetPartitionSizes,
           GetLayout, GetClock, GetComparison, GetRegionReadiness, GetRegionReadinessWithin,
           GetNodeReadiness, GetEvidence, Broadcast, AnswerNotice, GetClusterMap, PlanTopology,
-          GetHotKeys, GetEvents, GetRevocation, Attributed, SettlePops>;
+          GetHotKeys, GetEvents, GetRevocation, Attributed, SettlePops, ChangeSubscribers>;
 
 using MaybeAction = std::optional<AdminAction>;
 

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "api/admin_log_commands.h"
+#include "api/channels.h"
 #include "api/home_ticket.h"
 #include "api/program.h"
 #include "base/bytes.h"
@@ -534,14 +535,40 @@ struct FinalizeUpgrade : NoFields {
 struct Broadcast {
   static constexpr std::uint8_t kNumber = 0x69;
   Bytes body;
-  // If this names a namespace, the nodes of all regions that its rows may enter are told too. Those
-  // do not answer.
+  // If this names a namespace, it concerns all regions that its rows may enter. A message is sent
+  // there, and the last value has what this node knows of their subscribers.
   std::string space{};
+  EarlierWrites earlier{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(body);
-    codec::Trailing(archive, space);
+    Tail tail{space, earlier};
+    codec::Trailing(archive, tail);
+  }
+
+ private:
+  struct Tail {
+    std::string& space;
+    EarlierWrites& earlier;
+
+    bool empty() const { return space.empty() && earlier.empty(); }
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(space);
+      codec::Trailing(archive, earlier);
+    }
+  };
+};
+
+// This process's server has gained so many subscribers, or lost them if a count is negative.
+struct ChangeSubscribers {
+  static constexpr std::uint8_t kNumber = 0x5f;
+  std::vector<SubscriberCount> changes;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(changes);
   }
 };
 
@@ -693,7 +720,7 @@ using AdminCommand =
                  AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup,
                  RestoreLayout, ReadRootedBackup, FinalizeUpgrade, GetRegionReadinessWithin,
                  GetNodeReadiness, GetEvidence, AdmitClients, SettlePops, OrderHome, ReadHome,
-                 RestoreHome, AdminLogCommand>;
+                 RestoreHome, ChangeSubscribers, AdminLogCommand>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 

@@ -79,7 +79,7 @@ Bytes EncodeSlotProgram(ByteView space, const Program& program, const Unit& unit
   writer.Varint(space.size());
   writer.Raw(space.data(), space.size());
   const auto flags = static_cast<std::uint8_t>(
-      (program.is_resp3 ? kResp3Flag : 0U) | (program.may_use_all ? kPublishFlag : 0U) |
+      (program.is_resp3 ? kResp3Flag : 0U) | (program.MayPublish() ? kPublishFlag : 0U) |
       (program.forbids_script_writes ? kNoScriptWritesFlag : 0U));
   writer(flags, unit.watched, unit.digests, unit.commands);
   if (room != 0) writer(room);
@@ -95,7 +95,8 @@ std::optional<SlotProgram> DecodeSlotProgram(ByteView bytes) {
 std::size_t SizeOf(const Program& program) {
   std::size_t bytes = 4 + VarintBytesOf(program.units.size()) + VarintBytesOf(program.waited_ms) +
                       EncodedBytesOf(program.names) + EncodedBytesOf(program.audited_flushes) +
-                      (program.cursor ? VarintBytesOf(*program.cursor) : 0);
+                      (program.cursor ? VarintBytesOf(*program.cursor) : 0) +
+                      (program.has_channels.is_set ? 1 : 0);
   for (const Unit& unit : program.units) bytes += 1 + EncodedBytesOf(unit);
   return bytes;
 }

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/codec.h"
+#include "base/trailing_flag.h"
 
 namespace meridian::api {
 
@@ -66,10 +67,14 @@ struct Program {
 
   // This is only for merged data, whose sequencer is told of it in a SlotProgram.
   bool forbids_script_writes = false;
+  // Its client may publish although its token is confined. In a home this needs format 6.
+  TrailingFlag has_channels{};
 
+  bool MayPublish() const { return may_use_all || has_channels.is_set; }
   template <class Archive>
   void serialize(Archive& archive) {
     archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor, audited_flushes);
+    codec::Trailing(archive, has_channels);
     codec::Require(task <= HomeTask::kListOwed, "unknown task");
   }
 };

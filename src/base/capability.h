@@ -23,9 +23,10 @@ enum class Capability : std::uint8_t {
   kClosingLostHomes,    // A home that has lost its only disks stays closed.
   kWholeEvictions,      // An eviction ends its key's era, and regions share which keys are used.
   kOneWayCuts,          // A gateway tells its nodes which regions serve without hearing theirs.
-  kEarlyAnswers,  // A standby releases its region's answers as soon as it holds their entries.
-  kPrefixes,      // A database may consist of several namespaces, and keys move between them.
-  kBatchMarks,    // Messages between nodes carry the mark of their sender's last synced batch.
+  kEarlyAnswers,      // A standby releases its region's answers as soon as it holds their entries.
+  kPrefixes,          // A database may consist of several namespaces, and keys move between them.
+  kBatchMarks,        // Messages between nodes carry the mark of their sender's last synced batch.
+  kSystemWidePubSub,  // Messages name their writes and tenants, and regions share their counts.
 };
 
 // Returns the first format that has the capability.
@@ -39,6 +40,7 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kClosingLostHomes:
     case Capability::kWholeEvictions:
     case Capability::kOneWayCuts:
+    case Capability::kSystemWidePubSub:
     case Capability::kEarlyAnswers:
     case Capability::kPrefixes:
     case Capability::kBatchMarks: return 6;

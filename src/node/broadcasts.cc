@@ -31,7 +31,33 @@ local::Publication RegionalPublication(ProcessId origin, std::uint64_t id,
   return {origin, id >> 32U, PlacementId{}, id & UINT32_MAX, kPeersHeardWithinMs, std::move(body)};
 }
 
+// Held messages may take so much, and so may the counts of other regions.
+std::size_t PubSubShareOf(std::uint64_t memory_bytes) {
+  static constexpr std::size_t kLeast = std::size_t{16} << 20;
+  return std::max<std::size_t>(memory_bytes / 32, kLeast);
+}
+
 }  // namespace
+
+Broadcasts::Broadcasts(local::Replica& replica, const local::Liveness& liveness, HeardWrites& heard,
+                       std::uint64_t start, std::uint64_t memory_bytes)
+    : ring_(replica.ring()),
+      turn_(replica.turn()),
+      liveness_(liveness),
+      heard_(heard),
+      publications_(ring_, turn_, start),
+      finder_(replica, liveness, start),
+      held_(replica, liveness, start, PubSubShareOf(memory_bytes), HostOfHeld()),
+      own_(ring_, start),
+      remote_(ring_, PubSubShareOf(memory_bytes)) {}
+
+HeldPublications::Host Broadcasts::HostOfHeld() {
+  return {[this](Moment now, local::Publication due) { Deliver(now, std::move(due)); },
+          [this] { TellOfGap(api::kMissedNotice); },
+          [this](Moment now, const local::ResendRequest& request) {
+            publications_.SendToGateway(now.monotonic, Pack(request));
+          }};
+}
 
 std::vector<ProcessId> Broadcasts::Listeners() const {
   std::vector<ProcessId> listeners;
@@ -42,8 +68,21 @@ std::vector<ProcessId> Broadcasts::Listeners() const {
   return listeners;
 }
 
-void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command) {
-  if (last_id_ == 0 || told_.size() >= kWaitingMax) {
+// A script may run in a part of its database that has another placement. The restricted one counts.
+PlacementId Broadcasts::ReachOf(const api::Broadcast& command) const {
+  const topology::Topology& topology = ring_.topology();
+  const topology::Namespace* const space = topology.FindNamespace(command.space);
+  if (space == nullptr) return {};
+  if (topology.FindPlacement(space->placement)->restricted) return space->placement;
+  const Result<api::ChannelQuestion> question = Decode<api::ChannelQuestion>(command.body);
+  const topology::Namespace* const main =
+      question ? topology.FindNamespace(question->scope.space) : nullptr;
+  return (main == nullptr ? space : main)->placement;
+}
+
+// A connection that has written nothing need not wait for the dots of others.
+void Broadcasts::Begin(Moment now, RequestTag tag, api::Broadcast command) {
+  if (last_id_ == 0 || told_.size() + finder_.size() >= kWaitingMax) {
     const bool is_starting = last_id_ == 0;
     return turn_.Reply(tag,
                        api::EncodeAnswer(api::Refused(
@@ -51,29 +90,72 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
                            is_starting ? "this node is starting; try again"
                                        : "too much is being published at once; try again later")));
   }
-  if (const topology::Namespace* const space = ring_.topology().FindNamespace(command.space)) {
-    publications_.Publish(now.monotonic, space->placement, command.body);
+  if (!ring_.Supports(Capability::kSystemWidePubSub)) command.earlier = {};
+  const PlacementId reach = ReachOf(command);
+  if (command.earlier.merged.empty()) {
+    local::Dependencies dependencies{.homes = std::move(command.earlier.homes)};
+    return Send(now, {tag, std::move(command), reach, std::move(dependencies)});
+  }
+  finder_.Add(tag, std::move(command), reach);
+  SendFound(now);
+}
+
+void Broadcasts::SendFound(Moment now) {
+  for (DependencyFinder::Outgoing& found : finder_.Advance(now.monotonic)) {
+    if (!found.dependencies.is_cumulative) {
+      Send(now, std::move(found));
+    } else if (found.is_complete) {
+      publications_.Repeat(now.monotonic, found.placement, std::move(found.dependencies));
+    }
+  }
+}
+
+// Other regions could not tell when a message with incomplete dependencies is due, so they miss it.
+void Broadcasts::Send(Moment now, DependencyFinder::Outgoing outgoing) {
+  const Bytes& body = outgoing.broadcast.body;
+  Told told{outgoing.tag, {}, {}, {}};
+  if (publications_.LeavesRegion(outgoing.placement)) {
+    if (api::IsPublished(body)) {
+      publications_.Publish(now.monotonic, outgoing.placement,
+                            outgoing.is_complete ? std::optional(body) : std::nullopt,
+                            outgoing.dependencies);
+    }
+    const Result<api::ChannelQuestion> question = Decode<api::ChannelQuestion>(body);
+    if (question && outgoing.is_complete) {
+      if (const auto found = remote_.Find(*question, outgoing.placement))
+        told.remote_finding = Encode(*found);
+    }
   }
   const std::uint64_t id = ++last_id_;
   timers_.Arm(now.monotonic + kPatience, id);
-  Told told{tag, {}, {}};
-  const Bytes message = Pack(local::Notify{id, command.body});
+  heard_.Note(outgoing.dependencies);
+  const Bytes message = Pack(local::Notify{id, body, std::move(outgoing.dependencies)});
   for (const ProcessId process : Listeners()) {
     if (process != ring_.self()) turn_.Send(process, message);
     // A suspect is told, and nobody waits for it: most likely it is gone.
     const bool is_alive = liveness_.StateOf({process.number}) == local::PeerState::kAlive;
     if (process == ring_.self() || is_alive) told.awaited.insert(process);
   }
-  if (told.awaited.empty()) return turn_.Reply(tag, api::EncodeAnswer({}));
+  if (told.awaited.empty()) return Reply(std::move(told));
   const bool tells_own = told.awaited.contains(ring_.self());
   told_.emplace(id, std::move(told));
-  if (tells_own) TellOwnServer(now, {ring_.self(), id}, command.body);
+  if (tells_own) TellOwnServer(now, {ring_.self(), id}, body);
+}
+
+void Broadcasts::Reply(Told told) {
+  if (!told.remote_finding.empty()) told.answer.values.push_back(std::move(told.remote_finding));
+  turn_.Reply(told.tag, api::EncodeAnswer(told.answer));
 }
 
 // Nobody answers a publication, or the id 0.
-void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
+void Broadcasts::Announce(Moment now, NamespaceId space, Bytes body, Bytes log_end) {
   const topology::Namespace* const found = ring_.topology().FindNamespace(space);
-  if (found != nullptr) publications_.Publish(now.monotonic, found->placement, body);
+  local::Dependencies dependencies;
+  if (found != nullptr && ring_.Supports(Capability::kSystemWidePubSub)) {
+    body = api::WithScope(std::move(body), {api::ChannelScope::Kind::kEvent, found->name});
+    if (!log_end.empty()) dependencies.homes.push_back({found->placement, std::move(log_end)});
+  }
+  if (found != nullptr) publications_.Publish(now.monotonic, found->placement, body, dependencies);
   const bool is_numbered = last_id_ != 0;
   if (is_numbered) timers_.Arm(now.monotonic + kPatience, ++last_id_);
   const Bytes message = is_numbered ? Pack(RegionalPublication(ring_.self(), last_id_, body))
@@ -85,13 +167,46 @@ void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
 
 void Broadcasts::OnPublication(Moment now, local::Publication publication) {
   const Publications::Verdict verdict = publications_.Receive(now.monotonic, publication);
-  if (verdict.has_gap) {
-    ++gaps_;
-    const bool is_regional = publication.origin.region == ring_.self().region;
-    turn_.Tell(
-        {api::kUnansweredNotice, Bytes(is_regional ? api::kLostNotice : api::kMissedNotice)});
+  const bool is_regional = publication.origin.region == ring_.self().region;
+  if (verdict.has_gap) TellOfGap(is_regional ? api::kLostNotice : api::kMissedNotice);
+  if (!verdict.is_new) publication.body.reset();
+  is_regional ? Deliver(now, std::move(publication))
+              : held_.Add(now, std::move(publication), verdict.missed_until);
+}
+
+void Broadcasts::Deliver(Moment now, local::Publication publication) {
+  heard_.Note(publication.dependencies);
+  if (publication.body) TellOwnServer(now, {ring_.self(), 0}, *std::move(publication.body));
+}
+
+void Broadcasts::TellOfGap(ByteView notice) {
+  ++gaps_;
+  turn_.Tell({api::kUnansweredNotice, Bytes(notice)});
+}
+
+void Broadcasts::OnSeen(Moment now, NodeId from, const local::SeenAnswer& answer) {
+  finder_.OnAnswer(from, answer) ? SendFound(now) : held_.OnAnswer(now, from, answer);
+}
+
+void Broadcasts::OnCounts(Moment now, const local::SubscriberCounts& counts) {
+  if (const auto request = remote_.OnCounts(now.monotonic, counts))
+    publications_.SendToGateway(now.monotonic, Pack(*request));
+}
+
+void Broadcasts::OnResendRequest(Moment now, const local::ResendRequest& request) {
+  if (request.placement == PlacementId{}) return own_.OnResendRequest(request.number);
+  if (!publications_.LeavesRegion(request.placement) ||
+      publications_.HasJustRepeated(now.monotonic, request.placement, request.number)) {
+    return;
   }
-  if (verdict.is_new) TellOwnServer(now, {ring_.self(), 0}, *std::move(publication.body));
+  finder_.AddCumulative(request.placement);
+  SendFound(now);
+}
+
+void Broadcasts::FollowView(Moment) {
+  finder_.FollowView();
+  held_.FollowView();
+  own_.FollowView();
 }
 
 void Broadcasts::TellOfLoss(Moment now) {
@@ -118,10 +233,8 @@ void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
 
 void Broadcasts::OnNotify(Moment now, ProcessId from, local::Notify message) {
   const local::Publication numbered = RegionalPublication(from, message.id, Bytes());
-  if (publications_.Receive(now.monotonic, numbered).has_gap) {
-    ++gaps_;
-    turn_.Tell({api::kUnansweredNotice, Bytes(api::kLostNotice)});
-  }
+  if (publications_.Receive(now.monotonic, numbered).has_gap) TellOfGap(api::kLostNotice);
+  heard_.Note(message.dependencies);
   TellOwnServer(now, {from, message.id}, std::move(message.body));
 }
 
@@ -143,13 +256,18 @@ void Broadcasts::Take(ProcessId from, std::uint64_t id, Bytes answer) {
   std::vector<Bytes>& values = told->second.answer.values;
   values.insert(from == ring_.self() ? values.begin() : values.end(), std::move(answer));
   if (!told->second.awaited.empty()) return;
-  turn_.Reply(told->second.tag, api::EncodeAnswer(told->second.answer));
-  told_.erase(told);
+  Reply(std::move(told_.extract(told).mapped()));
 }
 
 // Numbers of broadcasts are above those of notices (FirstIdOf), so one queue does for both.
 void Broadcasts::Tick(Moment now) {
   publications_.Tick(now.monotonic);
+  heard_.Tick(now.monotonic);
+  SendFound(now);
+  held_.Tick(now);
+  remote_.Tick(now.monotonic);
+  for (const local::SubscriberCounts& counts : own_.TakeDue(now.monotonic))
+    publications_.SendToGateway(now.monotonic, Pack(counts));
   TellOfLoss(now);
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     askers_.erase(id);
@@ -160,11 +278,17 @@ void Broadcasts::Tick(Moment now) {
       }
       timers_.Arm(now.monotonic + kPatience, id);
     }
-    const auto told = told_.extract(id);
+    auto told = told_.extract(id);
     if (told.empty()) continue;
     ++unanswered_;
-    turn_.Reply(told.mapped().tag, api::EncodeAnswer(told.mapped().answer));
+    Reply(std::move(told.mapped()));
   }
+}
+
+Instant Broadcasts::NextDeadline() const {
+  return std::min({timers_.Next(), publications_.NextDeadline(), finder_.NextDeadline(),
+                   held_.NextDeadline(), own_.NextDeadline(), remote_.NextDeadline(),
+                   has_untold_loss_ ? next_loss_notice_ : kNever});
 }
 
 void Broadcasts::Describe(Moment, api::Report& report) const {
@@ -177,6 +301,15 @@ void Broadcasts::Describe(Moment, api::Report& report) const {
                  "Times that Pub/Sub messages of another node were missed, so that subscribers "
                  "were disconnected.",
                  gaps_);
+  report.Gauge("publications_held_bytes",
+               "Bytes of Pub/Sub messages of other regions that wait for earlier writes.",
+               held_.bytes());
+  report.Counter("publications_overdue_total",
+                 "Pub/Sub messages dropped because earlier writes did not arrive in time.",
+                 held_.dropped());
+  report.Counter("remote_subscriptions_uncounted_total",
+                 "Subscriptions in other regions that this node had no memory to count.",
+                 remote_.left_out());
 }
 
 }  // namespace meridian::node

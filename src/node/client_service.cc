@@ -106,6 +106,7 @@ bool ClientService::IsSequencerOf(Moment now, crdt::PartitionKey partition) cons
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
+  if (heard_writes_.has_homes()) RequireHeardEntries(command);
   if (homes_.Serve(now, tag, command)) return;
   Waiting waiting{tag, BeginByOf(command)};
   waiting.exchange = std::move(exchange);

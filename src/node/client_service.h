@@ -39,6 +39,7 @@
 #include "node/region_loading.h"
 #include "node/requests/batches.h"
 #include "node/requests/forwarder.h"
+#include "node/requests/heard_writes.h"
 #include "node/requests/key_request.h"
 #include "node/requests/machine_options.h"
 #include "node/requests/majority_waits.h"
@@ -115,6 +116,7 @@ class ClientService final : public local::Part {
   ChangeTracker& tracker() { return tracker_; }
   // Whether a request on merged data that came in an earlier view has yet to end.
   bool HasRequestBefore(std::uint64_t view) const;
+  HeardWrites& heard_writes() { return heard_writes_; }
   void FollowView(Moment now) override;
   void OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) override {
     nearest_.OnPrefetched(ids);
@@ -204,6 +206,8 @@ class ClientService final : public local::Part {
   bool TakeNearest(Moment now, Waiting& waiting, KeyRequest& request, std::optional<Duration> left);
   bool MayReadOwnCopy(const Waiting& waiting, const KeyRequest& request) const;
   void ResumeNearest(Moment now);
+  // A standby may answer the command only if it has what this node's subscribers were told of.
+  void RequireHeardEntries(api::KeyCommand& command) const;
   // The request has succeeded at this node. Returns what a peer is to be told with the answer.
   local::NeededDots NoteSuccess(const Waiting& waiting);
 
@@ -283,6 +287,7 @@ class ClientService final : public local::Part {
   Batches batches_;
   StepGroups groups_{turn_};
   OwnWrites own_writes_{coordinator_.replica()};
+  HeardWrites heard_writes_;
   NearestReads nearest_{options_, coordinator_.replica()};
   std::uint64_t nearest_passed_on_ = 0;
   HotKeys hot_keys_;

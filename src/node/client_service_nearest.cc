@@ -18,10 +18,20 @@ bool ClientService::MayReadOwnCopy(const Waiting& waiting, const KeyRequest& req
       !coordinator_.replica().TakesCopies() || forwarder_.HasFitterPrimary(request)) {
     return false;
   }
-  if (!std::holds_alternative<Peer>(waiting.origin))
-    return own_writes_.AreHeld(request.partition, waiting.noted.value().slot);
-  const std::optional<crdt::SeenVector>& needed = waiting.needs.dots;
-  return needed && coordinator_.replica().log().Seen(request.partition).Covers(*needed);
+  const crdt::SeenVector& seen = coordinator_.replica().log().Seen(request.partition);
+  if (!std::holds_alternative<Peer>(waiting.origin)) {
+    return own_writes_.AreHeld(request.partition, waiting.noted.value().slot) &&
+           heard_writes_.AreAmong(request.partition, seen);
+  }
+  return waiting.needs.dots && seen.Covers(*waiting.needs.dots);
+}
+
+void ClientService::RequireHeardEntries(api::KeyCommand& command) const {
+  auto* const step = std::get_if<api::Transact>(std::get_if<api::WriteCommand>(&command));
+  if (step == nullptr || step->home_use == api::HomeUse::kNone || !api::IsNearestRead(*step))
+    return;
+  if (const topology::Namespace* const space = ring_.topology().FindNamespace(step->space))
+    heard_writes_.Raise(space->placement, step->ticket.needs);
 }
 
 bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& request,
@@ -44,6 +54,7 @@ bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& reques
     ++nearest_passed_on_;
     if (!request.list->IsPrimary(Self()))
       request.needs = own_writes_.NeedsOf(request.partition, waiting.noted.value().slot);
+    if (request.needs) heard_writes_.AddTo(request.partition, *request.needs);
   }
   return outcome != Outcome::kGivenUp;
 }

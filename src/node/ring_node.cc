@@ -466,8 +466,8 @@ void RingNode::EndTurn() {
   if (!woken.empty()) Prefetched(now_, woken);
   clients_.Settle(now_);
   for (Answer& failure : meter_.TakeOverdue(now_.monotonic)) turn_.Reply(std::move(failure));
-  for (auto& [space, body] : clients_.homes().TakeNotifications())
-    broadcasts_.Announce(now_, space, body);
+  for (auto& [space, body, log_end] : clients_.homes().TakeNotifications())
+    broadcasts_.Announce(now_, space, std::move(body), std::move(log_end));
   feed_.Push(now_, coordinator_.TakeMinted());
   feed_.Push(now_, ordering_.TakeMinted());
   TellOfPeers();

@@ -211,7 +211,8 @@ class RingNode final : public Machine {
   local::Upgrade upgrade_;
   RegionLoading loading_;
   ClientService clients_;
-  Broadcasts broadcasts_{ring_, turn_, liveness_, options_.chance};
+  Broadcasts broadcasts_{replica_, liveness_, clients_.heard_writes(), options_.chance,
+                         options_.memory_bytes};
   MoveService moves_{{ring_, turn_, log_, options_, view_change_, liveness_, replica_, hints_,
                       clients_,
                       [this] { return coordinator_.IsReady() && !loading_.IsLoading(); }}};

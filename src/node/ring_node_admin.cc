@@ -128,6 +128,10 @@ auto RingNode::ForRedisServer(RequestTag tag) {
         broadcasts_.OnAnswer(m);
         turn_.Reply(tag, api::EncodeAnswer({}));
       },
+      [=, this](const api::ChangeSubscribers& m) {
+        broadcasts_.OnSubscribers(m);
+        turn_.Reply(tag, api::EncodeAnswer({}));
+      },
       [=, this](const api::SettlePops& m) {
         clients_.homes().requests().Settle(now_, m);
         turn_.Reply(tag, api::EncodeAnswer({}));

@@ -46,9 +46,14 @@ struct Database {
   bool syncs = true;              // Its writes are on disk when they are acknowledged.
   bool reads_nearest = false;     // In a call, this is what holds for its client.
   MergeRules merge{};
+  bool scopes_channels = false;  // The system has Capability::kSystemWidePubSub.
+  std::string main_space{};      // This stands for the whole database, if `space` is only a part.
   // If its keys lie in several namespaces or move, the fields above are those of its other keys.
   std::shared_ptr<const Division> division{};
   std::uint32_t committed_moves = 0;  // Keys have changed their namespace if this has changed.
+
+  // A confined token needs this namespace to use the database's channels.
+  const std::string& ChannelSpace() const { return main_space.empty() ? space : main_space; }
 };
 
 struct Division {

@@ -506,7 +506,15 @@ bool Conversation::ListensUnasked() {
   RenewGrant();
   if (client_.is_monitor) return !IsAdminOfAll(client_, around_);
   if (!client_.grant) return true;
-  return (IsForSomeSpaces(client_) || SeesNoData(client_)) && !around_.is_sentinel;
+  if (around_.is_sentinel) return false;
+  const std::vector<Database> databases = around_.databases();
+  const auto is_outdated = [&](const Audience& audience) {
+    const auto selected = std::ranges::find(databases, audience.space, &Database::ChannelSpace);
+    return audience.granted != SpacesOf(client_) ||
+           (!audience.space.empty() && selected == databases.end());
+  };
+  return SeesNoData(client_) ||
+         std::ranges::any_of(around_.subscriptions->AudiencesOf(*client_.subscriber), is_outdated);
 }
 
 void Conversation::Hear(const Heard& heard) {

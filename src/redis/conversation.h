@@ -28,6 +28,7 @@
 #include "redis/running_keys.h"
 #include "redis/subscriptions.h"
 #include "redis/write_backoff.h"
+#include "redis/write_trail.h"
 #include "redis/write_window.h"
 
 namespace meridian::redis {
@@ -178,6 +179,10 @@ class Conversation {
   // These two let a standby answer only once it has the connection's writes to its home.
   void NoteLogEnd(const Call& call, std::size_t place);
   void RequireLogEnd(const Call& call, api::Transact& step) const;
+  // These three let a message follow the connection's earlier writes and messages.
+  bool AwaitsEarlierCalls(const Call& call, const api::Command& asked) const;
+  void NameEarlierWrites(const Call& call, api::Command& asked);
+  void NoteForMessages(const Call& call, std::size_t place);
   void LeaveWindow(Call::Pending& pending, api::Status status);
   // Returns false if the answer does not count, and the request has to be sent again.
   bool Judge(Call& call, std::size_t place);
@@ -227,6 +232,7 @@ class Conversation {
   std::size_t word_bytes_ = 0;     // of calls that are not done, and of their requests
   // The log of each home ended there after the last write. It is empty if the home has not told.
   std::map<std::uint16_t, Bytes> log_ends_;
+  WriteTrail trail_;
   bool ends_ = false;
   bool has_missed_ = false;
   std::uint64_t commands_ = 0;

@@ -5,6 +5,7 @@
 
 #include "api/admin_event.h"
 #include "api/home_program.h"
+#include "api/notices.h"
 #include "api/perhaps_done.h"
 #include "api/program.h"
 #include "api/write_stall.h"
@@ -62,10 +63,8 @@ bool LeavesRepliesWaiting(const Call& call) {
 // A few bytes of EVALSHA may stand for a long script.
 std::size_t PayloadBytesOf(api::Command& command) {
   if (const api::Transact* const step = StepIn(command)) return step->ProgramBytes();
-  if (const auto* const message = std::get_if<api::AdminCommand>(&command)) {
-    const auto* const broadcast = std::get_if<api::Broadcast>(message);
-    return broadcast == nullptr ? 0 : broadcast->body.size();
-  }
+  if (const api::Broadcast* const broadcast = api::BroadcastIn(command))
+    return broadcast->body.size();
   const auto* const on_key = std::get_if<api::KeyCommand>(&command);
   const auto* const put = on_key == nullptr ? nullptr : api::WriteIn<api::Put>(*on_key);
   return put == nullptr ? 0 : put->value.size();
@@ -109,6 +108,8 @@ void Conversation::Queue(Place request) {
 bool Conversation::MayAsk(Call& call) const {
   if (!around_.check) return true;
   for (const api::Command& command : call.asked) {
+    // The jobs that broadcast judge by redis/channel_rights.h.
+    if (client_.grant && api::BroadcastIn(command) != nullptr) continue;
     const std::string why = client_.grant ? api::ObjectionTo(*client_.grant, command)
                                           : "the access token has expired or was revoked";
     if (why.empty()) continue;
@@ -131,6 +132,7 @@ std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_onc
       continue;
     }
     if (!window_.IsOpen() && UsesWindow(call, place)) break;
+    if (AwaitsEarlierCalls(call, call.asked[place])) break;
     pending.reserved.room =
         std::max({pending.needed_room, StepIn(call.asked[place]) == nullptr ? 0 : call.least_room,
                   room_.RoomForOneOf(requests_.size() + asked_)});
@@ -197,6 +199,7 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
     if (pending.needed_room != 0 || last_write_answer_bytes_ > kShareableAnswerBytesMax)
       step->is_shareable = false;
   }
+  NameEarlierWrites(call, asked);
   if (UsesWindow(call, place)) {
     pending.sent_at = last_event_at_;
     window_.OnSent(pending.reserved.request_bytes);
@@ -243,6 +246,7 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
               .message = "the node's answer is damaged: " + decoded.error().message};
   }
   NoteOutcome(call, place, is_read);
+  NoteForMessages(call, place);
   OnAnswered(call);
 }
 

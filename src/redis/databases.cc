@@ -43,6 +43,7 @@ Database DatabaseOfSpace(const topology::Ring& ring, const topology::Namespace& 
           .syncs = topology.Syncs(space.id),
           .reads_nearest = space.read_level == topology::ReadLevel::kOne,
           .merge = MergeRulesOf(topology, space, ring.format()),
+          .scopes_channels = ring.Supports(Capability::kSystemWidePubSub),
           .committed_moves = topology.committed_moves};
 }
 
@@ -51,6 +52,8 @@ Database DividedDatabase(const topology::Ring& ring,
   Division division{routing, {}};
   for (const NamespaceId id : routing->servers)
     division.parts.push_back(DatabaseOfSpace(ring, *ring.topology().FindNamespace(id)));
+  const std::string main_space = division.parts[division.PlaceOf({})].space;
+  for (Database& part : division.parts) part.main_space = main_space;
   Database whole = division.parts[division.PlaceOf({})];
   whole.division = std::make_shared<const Division>(std::move(division));
   return whole;

@@ -76,7 +76,7 @@ class HomeRun {
                  .may_block = single != nullptr && single->Has(kBlocks),
                  .has_waited = IsFirst() && program_.waited_ms != 0,
                  .checks_routes = single == nullptr || single->use != Use::kAllKeys});
-    ProgramRun run{slot_, now_, clock_, program_.may_use_all};
+    ProgramRun run{slot_, now_, clock_, program_.MayPublish()};
     api::HomeUnitResult result = RunCommands(unit, run);
     slot_.Spend(run.script_budget.time());
     const std::size_t bytes = BytesOfUnitResult(result);

@@ -20,7 +20,8 @@ void NotifyOf(types::HomeKey& key, char event_class, ByteView event) {
   if (event.empty() || (!has(event_class) && (event_class == kNewKeyEvents || !has('A')))) return;
   const auto tell = [&](const char* prefix, ByteView channel, ByteView payload) {
     const Bytes name = prefix + std::to_string(info.number) + "__:" + Bytes(channel);
-    key.database().unit().effects.notifications.push_back(
+    key.database().unit().effects.notifications.emplace_back(
+        info.space,
         Encode(Question{Question::Kind::kTell, Topic::kChannel, {name, Bytes(payload)}}));
   };
   if (has('K')) tell("__keyspace@", key.name(), event);

@@ -110,7 +110,7 @@ std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& comma
 
 Bytes HoldMessage(ProgramRun& run, const RedisCommand& command, Words words) {
   if (!run.may_publish)
-    return "ERR publishing from a script needs a token that may write everywhere";
+    return "ERR publishing from a script needs a token that may write to its database";
   run.held_bytes += words[1].size() + words[2].size();
   const CommandLimits& limits = run.slot.limits();
   if (run.held_messages.size() >= limits.messages() || run.held_bytes > limits.message_bytes()) {
@@ -162,7 +162,7 @@ api::Interpreter ProgramInterpreter(CpuClock clock) {
   return [clock](const api::Transact& step, Moment now, types::OrderedSlot& slot) {
     if (slot.home() != nullptr) return RunHomeProgram(step, now, clock, *slot.home());
     if (step.unit != nullptr) {
-      ProgramRun run{slot, now, clock, step.commands->may_use_all,
+      ProgramRun run{slot, now, clock, step.commands->MayPublish(),
                      step.commands->forbids_script_writes};
       return api::ClientAnswer{.result =
                                    RunUnit(*step.unit, step.commands->is_resp3, step.room, run)};

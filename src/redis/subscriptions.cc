@@ -3,14 +3,44 @@
 #include <algorithm>
 #include <iterator>
 
-#include "redis/text.h"
+#include "base/glob.h"
 
 namespace meridian::redis {
 
-void Subscriptions::Add(Topic topic, const Bytes& name, Subscriber& who) {
-  names_[At(topic)][name][who.id()] = &who;
+// Libraries listen to keyspace events without selecting their database.
+bool Audience::Hears(const api::ChannelScope& scope, ByteView channel) const {
+  if (scope.kind == api::ChannelScope::Kind::kEvent)
+    return granted.empty() || std::ranges::count(granted, scope.space) != 0;
+  return api::Concerns(scope, channel, space, !granted.empty());
+}
+
+void Subscriptions::NoteChange(Topic topic, const Bytes& name, const Audience& audience,
+                               std::int64_t by) {
+  if (!on_change_) return;
+  const bool is_first = changes_.empty();
+  const auto change =
+      changes_.try_emplace({topic, name, audience.space, !audience.granted.empty()}).first;
+  if ((change->second += by) == 0) changes_.erase(change);
+  if (is_first) on_change_();
+}
+
+std::vector<api::SubscriberCount> Subscriptions::TakeChanges(std::size_t most) {
+  std::vector<api::SubscriberCount> taken;
+  while (!changes_.empty() && taken.size() < most) {
+    auto change = changes_.extract(changes_.begin());
+    taken.push_back({std::move(change.key()), change.mapped()});
+  }
+  return taken;
+}
+
+void Subscriptions::Add(Topic topic, const Bytes& name, Subscriber& who, const Audience& audience) {
+  Account& account = accounts_[who.id()];
+  Listener& listener = names_[At(topic)][name][who.id()];
+  if (listener.audience != nullptr) NoteChange(topic, name, *listener.audience, -1);
+  listener = {&who, &*account.audiences.insert(audience).first};
+  NoteChange(topic, name, audience, 1);
   if (!clients_[At(topic)][who.id()].insert(name).second) return;
-  bytes_[who.id()] += BytesOf(name);
+  account.bytes += BytesOf(name);
   memory_.hold(all_bytes_ += BytesOf(name));
 }
 
@@ -18,11 +48,11 @@ void Subscriptions::Remove(Topic topic, const Bytes& name, const Subscriber& who
   const auto client = clients_[At(topic)].find(who.id());
   if (client == clients_[At(topic)].end() || client->second.erase(name) == 0) return;
   if (client->second.empty()) clients_[At(topic)].erase(client);
-  if ((bytes_[who.id()] -= BytesOf(name)) == 0) bytes_.erase(who.id());
-  memory_.hold(all_bytes_ -= BytesOf(name));
   const auto listeners = names_[At(topic)].find(name);
-  listeners->second.erase(who.id());
+  NoteChange(topic, name, *listeners->second.extract(who.id()).mapped().audience, -1);
   if (listeners->second.empty()) names_[At(topic)].erase(listeners);
+  if ((accounts_[who.id()].bytes -= BytesOf(name)) == 0) accounts_.erase(who.id());
+  memory_.hold(all_bytes_ -= BytesOf(name));
 }
 
 void Subscriptions::Drop(const Subscriber& who) {
@@ -39,7 +69,13 @@ const Subscriptions::Names& Subscriptions::NamesOf(Topic topic, const Subscriber
 }
 
 bool Subscriptions::Has(const Subscriber& who) const {
-  return bytes_.contains(who.id());
+  return accounts_.contains(who.id());
+}
+
+const std::set<Audience>& Subscriptions::AudiencesOf(const Subscriber& who) const {
+  static const std::set<Audience> kNone;
+  const auto account = accounts_.find(who.id());
+  return account == accounts_.end() ? kNone : account->second.audiences;
 }
 
 // A subscription has a node in each of three trees, and two of them hold its name.
@@ -49,15 +85,19 @@ std::size_t Subscriptions::BytesOf(ByteView name) {
 }
 
 std::size_t Subscriptions::BytesOf(const Subscriber& who) const {
-  const auto client = bytes_.find(who.id());
-  return client == bytes_.end() ? 0 : client->second;
+  const auto account = accounts_.find(who.id());
+  return account == accounts_.end() ? 0 : account->second.bytes;
 }
 
-std::uint64_t Subscriptions::Tell(Topic topic, ByteView channel, ByteView payload) const {
+std::uint64_t Subscriptions::Tell(Topic topic, ByteView channel, ByteView payload,
+                                  const api::ChannelScope& scope) const {
   std::uint64_t told = 0;
   const auto tell = [&](Topic by, ByteView name, const auto& listeners) {
-    for (const auto& [id, who] : listeners) who->Hear({by, name, channel, payload});
-    told += listeners.size();
+    for (const auto& [id, listener] : listeners) {
+      if (!listener.audience->Hears(scope, channel)) continue;
+      listener.who->Hear({by, name, channel, payload});
+      ++told;
+    }
   };
   const auto& names = names_[At(topic)];
   if (const auto at = names.find(channel); at != names.end()) tell(topic, at->first, at->second);
@@ -68,32 +108,38 @@ std::uint64_t Subscriptions::Tell(Topic topic, ByteView channel, ByteView payloa
   return told;
 }
 
-std::uint64_t Subscriptions::CountOf(Topic topic, ByteView name) const {
+std::uint64_t Subscriptions::CountOf(Topic topic, ByteView name,
+                                     const api::ChannelScope& scope) const {
   const auto at = names_[At(topic)].find(name);
-  return at == names_[At(topic)].end() ? 0 : at->second.size();
+  if (at == names_[At(topic)].end()) return 0;
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      at->second, [&](const auto& one) { return one.second.audience->Hears(scope, name); }));
 }
 
-std::vector<Bytes> Subscriptions::Matching(Topic topic, ByteView pattern) const {
+std::vector<Bytes> Subscriptions::Matching(Topic topic, ByteView pattern,
+                                           const api::ChannelScope& scope) const {
   std::vector<Bytes> names;
-  for (const auto& [name, listeners] : names_[At(topic)]) {
-    if (Matches(pattern, name)) names.push_back(name);
+  for (const auto& entry : names_[At(topic)]) {
+    const Bytes& name = entry.first;
+    const auto hears = [&](const auto& one) { return one.second.audience->Hears(scope, name); };
+    if (Matches(pattern, name) && std::ranges::any_of(entry.second, hears)) names.push_back(name);
   }
   return names;
 }
 
 Finding Find(const Subscriptions& subscriptions, const Question& question) {
+  const auto& [kind, topic, words, scope] = question;
   Finding finding;
-  switch (question.kind) {
+  switch (kind) {
     case Question::Kind::kTell:
-      finding.counts = {subscriptions.Tell(question.topic, question.words[0], question.words[1])};
+      finding.counts = {subscriptions.Tell(topic, words[0], words[1], scope)};
       break;
     case Question::Kind::kMatching:
-      finding.names = subscriptions.Matching(question.topic, question.words[0]);
+      finding.names = subscriptions.Matching(topic, words[0], scope);
       break;
     case Question::Kind::kCount:
-      for (const Bytes& name : question.words) {
-        finding.counts.push_back(subscriptions.CountOf(question.topic, name));
-      }
+      for (const Bytes& name : words)
+        finding.counts.push_back(subscriptions.CountOf(topic, name, scope));
       break;
   }
   return finding;
@@ -104,6 +150,7 @@ std::uint64_t ReceiversIn(const std::vector<Bytes>& findings) {
   for (const Bytes& encoded : findings) {
     const Result<Finding> finding = Decode<Finding>(encoded);
     if (finding && !finding->counts.empty()) receivers += finding->counts[0];
+    if (finding && !finding->remote_counts.empty()) receivers += finding->remote_counts[0];
   }
   return receivers;
 }

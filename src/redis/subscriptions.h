@@ -3,8 +3,8 @@
 //     subscriptions.Add(Topic::kPattern, "news.*", client)
 //     subscriptions.Tell(Topic::kChannel, "news.art", "hello")     1: who was told
 //
-// Names of channels have nothing to do with keys or databases; those of shards (SSUBSCRIBE) are
-// names of their own. All nodes of a region are asked in one way: a Question, and what each has
+// Names of channels have nothing to do with keys. Databases matter only to confined tokens
+// (api/channels.h). All nodes of a region are asked in one way: a Question, and what each has
 // found.
 
 #pragma once
@@ -14,15 +14,19 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "api/channels.h"
 #include "base/bytes.h"
-#include "base/codec.h"
 
 namespace meridian::redis {
 
-enum class Topic : std::uint8_t { kChannel, kPattern, kShard };
+using api::Topic;
+using Question = api::ChannelQuestion;
+using Finding = api::ChannelFinding;
+
 inline constexpr std::size_t kTopics = 3;
 
 struct Heard {
@@ -42,6 +46,15 @@ class Subscriber {
   ~Subscriber() = default;
 };
 
+// The database and the token with which a client has subscribed.
+struct Audience {
+  std::string space{};
+  std::vector<std::string> granted{};  // This is empty unless the token is confined.
+
+  bool Hears(const api::ChannelScope& scope, ByteView channel) const;
+  friend auto operator<=>(const Audience&, const Audience&) = default;
+};
+
 class Subscriptions {
  public:
   using Names = std::set<Bytes, std::less<>>;
@@ -54,58 +67,54 @@ class Subscriptions {
   void Use(Memory memory) { memory_ = std::move(memory); }
   bool HasRoomFor(std::size_t bytes) const { return memory_.has_room(bytes); }
 
-  void Add(Topic topic, const Bytes& name, Subscriber& who);
+  // Changes are kept from now on. `on_change` is called when the first of them is.
+  void WatchChanges(std::function<void()> on_change) { on_change_ = std::move(on_change); }
+  // Returns by how much the numbers of subscribers have changed, for at most so many subscriptions.
+  std::vector<api::SubscriberCount> TakeChanges(std::size_t most);
+
+  // A subscription that the client has already gets this audience.
+  void Add(Topic topic, const Bytes& name, Subscriber& who, const Audience& audience = {});
   void Remove(Topic topic, const Bytes& name, const Subscriber& who);
   // All that it listens to.
   void Drop(const Subscriber& who);
   const Names& NamesOf(Topic topic, const Subscriber& who) const;
   // Whether it listens to anything.
   bool Has(const Subscriber& who) const;
+  // Returns those with which it has subscribed since it last listened to nothing.
+  const std::set<Audience>& AudiencesOf(const Subscriber& who) const;
   // These two return the memory of one subscription, and that of all of a client's.
   static std::size_t BytesOf(ByteView name);
   std::size_t BytesOf(const Subscriber& who) const;
 
   // Tells those who listen to the channel, or, unless it is a shard's, to a pattern that it
   // matches. How many messages that were.
-  std::uint64_t Tell(Topic topic, ByteView channel, ByteView payload) const;
-  std::uint64_t CountOf(Topic topic, ByteView name) const;
+  std::uint64_t Tell(Topic topic, ByteView channel, ByteView payload,
+                     const api::ChannelScope& scope = {}) const;
+  std::uint64_t CountOf(Topic topic, ByteView name, const api::ChannelScope& scope = {}) const;
   // What somebody listens to, and the pattern matches.
-  std::vector<Bytes> Matching(Topic topic, ByteView pattern) const;
+  std::vector<Bytes> Matching(Topic topic, ByteView pattern,
+                              const api::ChannelScope& scope = {}) const;
 
  private:
-  static std::size_t At(Topic topic) { return static_cast<std::size_t>(topic); }
+  struct Listener {
+    Subscriber* who = nullptr;
+    const Audience* audience = nullptr;
+  };
+  struct Account {
+    std::size_t bytes = 0;
+    std::set<Audience> audiences;
+  };
 
-  std::array<std::map<Bytes, std::map<std::uint64_t, Subscriber*>, std::less<>>, kTopics> names_;
+  static std::size_t At(Topic topic) { return static_cast<std::size_t>(topic); }
+  void NoteChange(Topic topic, const Bytes& name, const Audience& audience, std::int64_t by);
+
+  std::array<std::map<Bytes, std::map<std::uint64_t, Listener>, std::less<>>, kTopics> names_;
   std::array<std::map<std::uint64_t, Names>, kTopics> clients_;
-  std::map<std::uint64_t, std::size_t> bytes_;  // Each client that listens has an entry.
+  std::map<std::uint64_t, Account> accounts_;  // Each client that listens has one.
   std::size_t all_bytes_ = 0;
   Memory memory_;
-};
-
-// What one node asks the servers of all.
-struct Question {
-  enum class Kind : std::uint8_t { kTell, kMatching, kCount };
-  Kind kind = Kind::kTell;
-  Topic topic = Topic::kChannel;
-  std::vector<Bytes> words;  // channel and payload; a pattern; names
-
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(kind, topic, words);
-    codec::Require(kind <= Kind::kCount && topic <= Topic::kShard, "unknown question");
-    codec::Require(kind == Kind::kCount || words.size() == (kind == Kind::kTell ? 2U : 1U),
-                   "a question of other words");
-  }
-};
-
-struct Finding {
-  std::vector<Bytes> names;           // to kMatching
-  std::vector<std::uint64_t> counts;  // to kTell one, to kCount one a name
-
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(names, counts);
-  }
+  std::map<api::Subscription, std::int64_t> changes_;
+  std::function<void()> on_change_;
 };
 
 Finding Find(const Subscriptions& subscriptions, const Question& question);

@@ -10,6 +10,7 @@
 #include <optional>
 
 #include "base/bytes.h"
+#include "base/glob.h"
 #include "types/string.h"
 
 namespace meridian::redis {
@@ -21,8 +22,6 @@ Bytes Upper(ByteView text);
 // Whether they are the same but for the case of letters.
 bool IsWord(ByteView text, ByteView word);
 
-// Glob patterns of KEYS and SCAN: *, ?, [abc], [^a], [a-z], and \ before what stands for itself.
-bool Matches(ByteView pattern, ByteView text);
 // What every text begins with that matches the pattern.
 Bytes PrefixOf(ByteView pattern);
 

@@ -40,6 +40,7 @@
 #include "sim/order_workload.h"
 #include "sim/outages/outage_run.h"
 #include "sim/pair_workload.h"
+#include "sim/pubsub_run.h"
 #include "sim/rebuild_run.h"
 #include "sim/redis_workload.h"
 #include "sim/return_run.h"
@@ -584,6 +585,7 @@ RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
   if (options.outages || options.links || IsOfOutages(options.plant))
     return RunOutages(seed, options);
   if (options.moves || IsOfMoves(options.plant)) return RunMoves(seed, options);
+  if (options.pubsub || IsOfPubSub(options.plant)) return RunPubSub(seed, options);
   if (options.returns || IsOfReturns(options.plant)) return RunReturns(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }

@@ -48,6 +48,8 @@ struct RunOptions {
   bool crowds = false;
   // The same faults strike clients that read the nearest copy (nearest_workload.h).
   bool nearest = false;
+  // Clients write and publish, and subscribers read, in a run of its own kind (pubsub_run.h).
+  bool pubsub = false;
   // Disks fill or hang for long, and status is judged, in a run of its own kind
   // (outages/outage_run.h).
   bool outages = false;

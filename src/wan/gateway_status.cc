@@ -161,6 +161,7 @@ api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& c
           },
           [&](const api::RescueRegion&) { answer = BeginRescue(); },
           [&](const api::Broadcast&) { answer = NotForGateways(); },
+          [&](const api::ChangeSubscribers&) { answer = NotForGateways(); },
           [&](const api::SettlePops&) { answer = NotForGateways(); },
           [&](const api::OrderHome&) { answer = NotForGateways(); },
           [&](const api::AnswerNotice&) { answer = NotForGateways(); },

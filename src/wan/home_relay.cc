@@ -68,9 +68,20 @@ void HomeRelay::SendPublication(Moment now, local::Publication publication) {
   }
 }
 
-void HomeRelay::DeliverPublication(const local::Publication& publication) {
-  const Bytes message = local::Pack(publication);
+void HomeRelay::SendCounts(Moment now, local::SubscriberCounts counts) {
+  const auto remote = remotes_.find(counts.region);
+  if (remote != remotes_.end())
+    remote->second.TellInOrder(now, RegionSubscriberCounts{std::move(counts)});
+}
+
+void HomeRelay::TellRedisNodes(const Bytes& message) {
   for (const NodeId node : RedisNodesOf(ring_)) turn_.Send(ring_.Process(node), message);
+}
+
+void HomeRelay::DeliverResendRequest(const local::ResendRequest& request) {
+  const NodeId node{request.origin.number};
+  if (request.origin == ring_.Process(node) && ring_.HasNode(node))
+    turn_.Send(request.origin, local::Pack(request));
 }
 
 void HomeRelay::SendUses(Moment now, local::KeysUsed used) {

@@ -1,5 +1,5 @@
 // The part of a gateway that passes on requests to homes, their answers, the messages of their
-// logs, those of a move of keys, publications, and the uses of cached keys.
+// logs, those of a move of keys, publications, counts of subscribers, and the uses of cached keys.
 //
 //     a node here ── Send ──> a gateway there ── Deliver ──> a node there
 //
@@ -42,6 +42,10 @@ class HomeRelay {
         [=, this](local::HomeAnswer& m) { SendAnswer(now, std::move(m)); },
         [=, this](local::HomeLogMessage& m) { SendLog(now, std::move(m)); },
         [=, this](local::Publication& m) { SendPublication(now, std::move(m)); },
+        [=, this](local::SubscriberCounts& m) { SendCounts(now, std::move(m)); },
+        [=, this](const local::ResendRequest& m) {
+          host_.ask_region(now, m.origin.region, RegionResendRequest{m});
+        },
         [=, this](local::KeysUsed& m) { SendUses(now, std::move(m)); },
     };
   }
@@ -53,7 +57,11 @@ class HomeRelay {
         [=, this](const RegionHomeRequest& m) { DeliverRequest(now, from, m); },
         [this](const RegionHomeAnswer& m) { DeliverAnswer(m); },
         [=, this](const RegionHomeLog& m) { DeliverLog(from, m); },
-        [this](const RegionPublication& m) { DeliverPublication(m); },
+        [this](const RegionPublication& m) { TellRedisNodes(local::Pack<local::Publication>(m)); },
+        [this](const RegionSubscriberCounts& m) {
+          TellRedisNodes(local::Pack<local::SubscriberCounts>(m));
+        },
+        [this](const RegionResendRequest& m) { DeliverResendRequest(m); },
         [this](const RegionKeysUsed& m) { local::SendUsesToPrimaries(ring_, turn_, m); },
     };
   }
@@ -77,7 +85,9 @@ class HomeRelay {
   void SendLog(Moment now, local::HomeLogMessage message);
   void DeliverLog(RegionId from, const local::HomeLogMessage& message);
   void SendPublication(Moment now, local::Publication publication);
-  void DeliverPublication(const local::Publication& publication);
+  void SendCounts(Moment now, local::SubscriberCounts counts);
+  void TellRedisNodes(const Bytes& message);
+  void DeliverResendRequest(const local::ResendRequest& request);
   void SendUses(Moment now, local::KeysUsed used);
 
   const topology::Ring& ring_;

@@ -9,6 +9,7 @@
 #include "base/codec.h"
 #include "base/printable.h"
 #include "io/loop/clocks.h"
+#include "io/redis/subscriber_feed.h"
 
 namespace meridian::io::redis {
 namespace {
@@ -171,6 +172,7 @@ RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, ServeExch
   for (const auto& loop : server_.loops()) {
     loop->around = SurroundingsOf(*loop, databases, started);
     loop->subscriptions.Use(MemoryOfSubscriptions(*shared_));
+    if (!shared_->options.is_sentinel) FeedSubscribersOf(loop);
     loop->around.disconnect = std::bind_front(DisconnectEverywhere, std::cref(*loop), all);
   }
 }

@@ -10,8 +10,8 @@
 #include <cstdint>
 
 #include "base/codec.h"
+#include "base/trailing_flag.h"
 #include "local/messages/message.h"
-#include "local/messages/trailing_flag.h"
 
 namespace meridian::local {
 

@@ -16,10 +16,10 @@
 #include <vector>
 
 #include "base/codec.h"
+#include "base/trailing_flag.h"
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
 #include "local/messages/message.h"
-#include "local/messages/trailing_flag.h"
 
 namespace meridian::local {
 

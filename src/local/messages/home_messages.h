@@ -15,6 +15,7 @@
 #include "base/codec.h"
 #include "crdt/dot.h"
 #include "local/messages/message.h"
+#include "local/messages/notice_messages.h"
 
 namespace meridian::local {
 
@@ -76,10 +77,12 @@ struct Publication {
   std::uint64_t number = 0;
   std::uint64_t quiet_ms = 0;  // So long ago the last earlier body was published.
   std::optional<Bytes> body;
+  Dependencies dependencies{};  // These need Capability::kSystemWidePubSub.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(origin, start, placement, number, quiet_ms, body);
+    codec::Trailing(archive, dependencies);
   }
 };
 

@@ -85,7 +85,8 @@ using RingMessage = std::variant<
     // bundle_messages.h
     struct Bundle,
     // notice_messages.h
-    struct Notify, struct Notified,
+    struct Notify, struct Notified, struct SeenQuestion, struct SeenAnswer, struct SubscriberCounts,
+    struct ResendRequest,
     // view_messages.h
     struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
     struct AllHeld, struct RegionReturn, struct CaughtUp, struct LineCall, struct JournalRead,

@@ -6,5 +6,9 @@ namespace meridian {
 
 template struct TaggedCodec<local::Notify>;
 template struct TaggedCodec<local::Notified>;
+template struct TaggedCodec<local::SeenQuestion>;
+template struct TaggedCodec<local::SeenAnswer>;
+template struct TaggedCodec<local::SubscriberCounts>;
+template struct TaggedCodec<local::ResendRequest>;
 
 }  // namespace meridian

@@ -18,12 +18,12 @@
 
 #include "base/codec.h"
 #include "base/ids.h"
+#include "base/trailing_flag.h"
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
 #include "crdt/seen_vector.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
-#include "local/messages/trailing_flag.h"
 #include "types/extent.h"
 
 namespace meridian::local {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/home_backup.h"
+#include "api/home_program.h"
 #include "api/loading.h"
 #include "api/request_rules.h"
 #include "node/home_backups/backup_run.h"
@@ -189,7 +190,9 @@ void HomeService::OnDecided(Moment now, std::uint64_t id, api::ClientAnswer answ
 
 void HomeService::OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer answer,
                               const types::HomeEffects& effects) {
-  for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
+  const Bytes log_end = effects.notifications.empty() ? Bytes() : api::HomeNoteIn(answer).log_end;
+  for (const auto& [space, body] : effects.notifications)
+    notifications_.push_back({space, body, log_end});
   closed_.erase(effects.space);
   expired_keys_ += effects.expired_keys;
   if (effects.progress) swept_.insert(effects.space);

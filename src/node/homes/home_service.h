@@ -48,6 +48,12 @@ struct HomeSweep {
 };
 using HomeOrigin = std::variant<HomeTry, HomeSweep>;
 
+struct KeyspaceEvent {
+  NamespaceId space;
+  Bytes body;     // This is the body of a broadcast.
+  Bytes log_end;  // It is empty unless the home has a log.
+};
+
 // This is what HomeService needs of its node. All of it must outlive that.
 struct HomeServiceHost {
   const RingNodeOptions& options;
@@ -98,10 +104,8 @@ class HomeService {
   void OnDecided(Moment now, std::uint64_t id, api::ClientAnswer answer,
                  const std::shared_ptr<const types::HomeEffects>& effects);
   void EndTurn(Moment now);
-  // Returns the keyspace notifications of what was decided here, each with its database.
-  std::vector<std::pair<NamespaceId, Bytes>> TakeNotifications() {
-    return std::exchange(notifications_, {});
-  }
+  // Returns the keyspace notifications of what was decided here.
+  std::vector<KeyspaceEvent> TakeNotifications() { return std::exchange(notifications_, {}); }
 
   void FollowView();
   void Tick(Moment now);
@@ -150,7 +154,7 @@ class HomeService {
   WatchedKeys watched_{[this] { return host_.ordering.takeovers(); }};
   std::vector<std::pair<std::uint64_t, Bytes>> own_answers_;  // These are to this node's own tries.
   std::vector<NamespaceId> ended_sweeps_;
-  std::vector<std::pair<NamespaceId, Bytes>> notifications_;
+  std::vector<KeyspaceEvent> notifications_;
   std::uint64_t takeovers_ = 0;
   bool is_leaving_ = false;
 };

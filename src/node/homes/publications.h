@@ -23,14 +23,26 @@ class Publications {
   struct Verdict {
     bool has_gap = false;
     bool is_new = false;  // Its body is to be delivered.
+    // Publications up to this number have not arrived, perhaps because they are older than this
+    // node.
+    std::uint64_t missed_until = 0;
   };
 
   // Both must outlive this object. `start` differs at each start of the process.
   Publications(const topology::Ring& ring, Turn& turn, std::uint64_t start)
       : ring_(ring), turn_(turn), start_(start) {}
 
-  // It reaches the regions that rows of the placement may enter.
-  void Publish(Instant now, PlacementId placement, const Bytes& body);
+  // Whether rows of the placement may enter another region. Only then is anything sent.
+  bool LeavesRegion(PlacementId placement) const;
+  // Without a body, the receivers are told of a gap.
+  void Publish(Instant now, PlacementId placement, std::optional<Bytes> body,
+               local::Dependencies dependencies = {});
+  // Sends these with the last number.
+  void Repeat(Instant now, PlacementId placement, local::Dependencies dependencies);
+  // Whether that was done a moment ago, with at least this number. All nodes of a region ask at
+  // once.
+  bool HasJustRepeated(Instant now, PlacementId placement, std::uint64_t number) const;
+  void SendToGateway(Instant now, Bytes message);
   Verdict Receive(Instant now, const local::Publication& publication);
   void Heard(Instant now, ProcessId gateway) { gateways_.Heard(now, gateway); }
   void Tick(Instant now);
@@ -42,13 +54,15 @@ class Publications {
     Instant at{};
   };
 
-  void Send(Instant now, PlacementId placement, const Last& last, std::optional<Bytes> body);
+  void Send(Instant now, PlacementId placement, const Last& last, std::optional<Bytes> body,
+            local::Dependencies dependencies = {});
 
   const topology::Ring& ring_;
   Turn& turn_;
   const std::uint64_t start_;
   GatewayChoice gateways_{ring_};
   std::map<PlacementId, Last> sent_;
+  std::map<PlacementId, Last> repeated_;
   std::map<std::tuple<ProcessId, std::uint64_t, PlacementId>, Last> received_;
   Instant beat_at_{};
   Instant up_since_ = kNever;

@@ -14,7 +14,7 @@ namespace {
 // Commands name their scripts by their places in the program's list.
 bool HaveSameTerms(const api::Program& one, const api::Program& other) {
   return one.is_resp3 == other.is_resp3 && one.may_use_all == other.may_use_all &&
-         one.names == other.names;
+         one.MayPublish() == other.MayPublish() && one.names == other.names;
 }
 
 std::size_t BytesWithoutScripts(const api::Transact& step) {

@@ -20,12 +20,12 @@ constexpr std::size_t kRoomOfAUnit = 2048;
 constexpr std::uint32_t kProbePatienceMs = 5000;
 
 // A PUBLISH travels with its neighbours, so that it is sent once they are committed.
-bool RunsAtHome(const RedisCommand& command, const Client& client) {
-  return command.Has(kPublishes) ? MayPublish(client) : MayRunInside(command, true);
+bool RunsAtHome(const RedisCommand& command, const Call& call) {
+  return command.Has(kPublishes) ? MayPublish(call) : MayRunInside(command, true);
 }
 
-bool RunsAtHome(const std::vector<Bytes>& words, const Client& client) {
-  return RunsAtHome(*FindCommand(words[0]), client);
+bool RunsAtHome(const std::vector<Bytes>& words, const Call& call) {
+  return RunsAtHome(*FindCommand(words[0]), call);
 }
 
 bool IsTransaction(const Call& call) {
@@ -62,8 +62,7 @@ api::Unit UnitOf(const Call& call) {
     }
     for (std::size_t place = 0; place < call.queued->commands.size(); ++place) {
       const std::vector<Bytes>& words = call.queued->commands[place];
-      if (!call.queued->HasRun(place) && RunsAtHome(words, *call.client))
-        unit.commands.push_back(words);
+      if (!call.queued->HasRun(place) && RunsAtHome(words, call)) unit.commands.push_back(words);
     }
   }
   return unit;
@@ -90,7 +89,7 @@ void ReplyWithUnit(Call& call, api::HomeUnitResult result) {
         replies.push_back(call.queued->replies[replies.size()]);
         continue;
       }
-      const bool has_run = RunsAtHome(words, *call.client) && next != result.replies.end();
+      const bool has_run = RunsAtHome(words, call) && next != result.replies.end();
       replies.push_back(has_run ? std::move(*next++) : Bytes());
       // The connection follows the home to that database.
       if (FindCommand(words[0])->Has(kSelects) && replies.back().starts_with('+')) {
@@ -136,7 +135,7 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
   for (std::size_t place = 0; place < units.size(); ++place) {
     api::HomeUnitResult& unit = units[place];
     for (api::HomeMessage& message : unit.messages) {
-      broadcasts.emplace_back(BroadcastOf(call.database, std::move(message.body)));
+      broadcasts.emplace_back(BroadcastOf(call, std::move(message.body)));
     }
     if (unit.messages.empty()) {
       ReplyWithUnit(MemberOf(call, place), std::exchange(unit, {}));
@@ -277,7 +276,8 @@ bool MayShareRequest(Call& call, std::size_t members) {
 }
 
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
-  api::Program program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
+  api::Program program{task, call.reply.resp() == Resp::k3, MayUseAllSpaces(*call.client)};
+  program.has_channels = {!program.may_use_all && MayPublish(call)};
   program.waited_ms = WaitedMsOf(call);
   program.audited_flushes = wait.audited_flushes;
   const bool is_probe = task == api::HomeTask::kProbe;
@@ -322,14 +322,13 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
 bool JoinsHomeStep(const Call& call) {
   const bool is_job = call.command->Has(kListsAllKeys) || call.command->Has(kDeletesAllKeys);
   if (!call.database.is_home || is_job || LacksShards(call) || HasNoSlots(call)) return false;
-  if (!call.queued)
-    return call.command->use != Use::kConnection && RunsAtHome(*call.command, *call.client);
+  if (!call.queued) return call.command->use != Use::kConnection && RunsAtHome(*call.command, call);
   if (!IsTransaction(call)) return true;
   const auto is_known = [&](const auto& one) {
     return one->digest && one->space == call.database.space &&
            one->committed_moves == call.database.committed_moves;
   };
-  const auto runs_there = [&](const auto& words) { return RunsAtHome(words, *call.client); };
+  const auto runs_there = [&](const auto& words) { return RunsAtHome(words, call); };
   return std::ranges::all_of(call.queued->watched, is_known) &&
          std::ranges::all_of(call.queued->commands, runs_there);
 }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/codec.h"
+#include "redis/channel_rights.h"
 #include "redis/client_rights.h"
 #include "redis/command_description.h"
 #include "redis/command_table.h"
@@ -42,23 +43,17 @@ std::int64_t CountFor(const Call& call, Topic topic) {
   return topic == Topic::kShard ? count(topic) : count(Topic::kChannel) + count(Topic::kPattern);
 }
 
-// False, and the client is told. Channels are those of the whole region, so a token for some
-// namespaces only would hear what is none of its holder's business.
-bool MaySubscribe(Call& call) {
-  if (call.around->subscriptions == nullptr || call.client->subscriber == nullptr) {
-    call.reply.Error(kNobodyListens);
-    return false;
-  }
-  if (SeesNoData(*call.client) && !call.around->is_sentinel) {
-    call.reply.Error(kNeedsReader);
-    return false;
-  }
-  if (IsForSomeSpaces(*call.client) && !call.around->is_sentinel) {
-    call.reply.Error("NOPERM \"" + call.client->grant->holder +
-                     "\" is for some namespaces only; channels are region-wide");
-    return false;
-  }
-  return true;
+// These two tell the client if they return false.
+bool MayUseChannels(Call& call, api::Role role) {
+  const std::string why = ObjectionToChannels(*call.client, call.database, role);
+  if (!why.empty()) call.reply.Error(why);
+  return why.empty();
+}
+
+bool CanListen(Call& call) {
+  const bool can = call.around->subscriptions != nullptr && call.client->subscriber != nullptr;
+  if (!can) call.reply.Error(kNobodyListens);
+  return can;
 }
 
 void ReplyWithCount(Call& call, Topic topic, ByteView word, const Bytes* name) {
@@ -68,8 +63,10 @@ void ReplyWithCount(Call& call, Topic topic, ByteView word, const Bytes* name) {
   call.reply.Integer(CountFor(call, topic));
 }
 
+// A sentinel's only channels are for everybody.
 void SubscribeTo(Call& call, Topic topic) {
-  if (!MaySubscribe(call)) return;
+  const bool is_sentinel = call.around->is_sentinel;
+  if (!CanListen(call) || (!is_sentinel && !MayUseChannels(call, api::Role::kRead))) return;
   Subscriptions& all = *call.around->subscriptions;
   Subscriber& who = *call.client->subscriber;
   const std::vector<Bytes> names(call.words.begin() + 1, call.words.end());
@@ -98,14 +95,16 @@ void SubscribeTo(Call& call, Topic topic) {
     return call.reply.Error(OverLimit("ERR this node has no memory for more subscriptions",
                                       "raise its --memory, or use more nodes"));
   }
+  const Audience audience =
+      is_sentinel ? Audience{} : Audience{call.database.ChannelSpace(), SpacesOf(*call.client)};
   for (const Bytes& name : names) {
-    all.Add(topic, name, who);
+    all.Add(topic, name, who, audience);
     ReplyWithCount(call, topic, "subscribe", &name);
   }
 }
 
 void UnsubscribeFrom(Call& call, Topic topic) {
-  if (!MaySubscribe(call)) return;
+  if (!CanListen(call)) return;
   Subscriptions& all = *call.around->subscriptions;
   const Subscriber& who = *call.client->subscriber;
   std::vector<Bytes> names(call.words.begin() + 1, call.words.end());
@@ -120,12 +119,11 @@ void UnsubscribeFrom(Call& call, Topic topic) {
   if (names.empty()) ReplyWithCount(call, topic, "unsubscribe", nullptr);
 }
 
-// Asks the servers of all nodes; `then` gets what each has found.
-void AskRegion(Call& call, const Question& question,
-               std::function<void(Call&, const std::vector<Finding>&)> then) {
-  api::Broadcast broadcast;
-  broadcast.body = Encode(question);
-  call.Ask({std::move(broadcast)}, [then = std::move(then)](Call& asked) {
+// `then` gets what each node of the region has found, and what this one knows of the others.
+void AskNodes(Call& call, const Question& question,
+              std::function<void(Call&, const std::vector<Finding>&)> then) {
+  if (!MayUseChannels(call, api::Role::kRead)) return;
+  call.Ask({BroadcastOf(call, Encode(question))}, [then = std::move(then)](Call& asked) {
     std::vector<Finding> findings;
     for (const Bytes& value : asked.answers[0].values) {
       if (Result<Finding> finding = Decode<Finding>(value)) findings.push_back(std::move(*finding));
@@ -134,46 +132,56 @@ void AskRegion(Call& call, const Question& question,
   });
 }
 
-std::uint64_t SumAt(const std::vector<Finding>& findings, std::size_t place) {
-  std::uint64_t sum = 0;
-  for (const Finding& finding : findings) {
-    if (place < finding.counts.size()) sum += finding.counts[place];
-  }
-  return sum;
+std::uint64_t CountAt(const std::vector<std::uint64_t>& counts, std::size_t place) {
+  return place < counts.size() ? counts[place] : 0;
 }
 
 void PublishTo(Call& call, Topic topic) {
+  if (!MayUseChannels(call, api::Role::kWrite)) return;
   const Question question{Question::Kind::kTell, topic, {call.words[1], call.words[2]}};
-  call.Ask({BroadcastOf(call.database, Encode(question))},
+  call.Ask({BroadcastOf(call, Encode(question))},
            [](Call& told) { told.reply.Count(ReceiversIn(told.answers[0].values)); });
 }
 
 void ListTopics(Call& call, Topic topic, bool counts_only) {
   const Bytes pattern = call.words.size() > 2 ? call.words[2] : Bytes("*");
-  AskRegion(call, {Question::Kind::kMatching, topic, {pattern}},
-            [counts_only](Call& told, const std::vector<Finding>& findings) {
-              std::set<Bytes> names;
-              for (const Finding& finding : findings) {
-                names.insert(finding.names.begin(), finding.names.end());
-              }
-              if (counts_only) return told.reply.Integer(static_cast<std::int64_t>(names.size()));
-              told.reply.Array(names.size());
-              for (const Bytes& name : names) told.reply.Text(name);
-            });
+  AskNodes(call, {Question::Kind::kMatching, topic, {pattern}},
+           [counts_only](Call& told, const std::vector<Finding>& findings) {
+             std::set<Bytes> names;
+             for (const Finding& finding : findings) {
+               names.insert(finding.names.begin(), finding.names.end());
+             }
+             if (counts_only) return told.reply.Integer(static_cast<std::int64_t>(names.size()));
+             told.reply.Array(names.size());
+             for (const Bytes& name : names) told.reply.Text(name);
+           });
 }
 
-// A cluster client adds up the counts of all masters, so a sharded node gives only its own.
+bool IsFirstMaster(const Surroundings& around) {
+  const std::shared_ptr<const api::ClusterMap> map = around.shards ? around.shards() : nullptr;
+  const api::ClusterNode* const first = map ? map->MasterOf(0) : nullptr;
+  return first == nullptr || first->name == around.node;
+}
+
+// A cluster client adds up the counts of all masters. So a sharded node gives only its own, and the
+// master of the first slot adds those of other regions.
 void CountListeners(Call& call, Topic topic) {
   const std::vector<Bytes> names(call.words.begin() + 2, call.words.end());
-  AskRegion(call, {Question::Kind::kCount, topic, names},
-            [names](Call& told, std::vector<Finding> findings) {
-              if (told.database.is_sharded && !findings.empty()) findings.resize(1);
-              told.reply.Array(2 * names.size());
-              for (std::size_t i = 0; i < names.size(); ++i) {
-                told.reply.Text(names[i]);
-                told.reply.Integer(static_cast<std::int64_t>(SumAt(findings, i)));
-              }
-            });
+  AskNodes(call, {Question::Kind::kCount, topic, names},
+           [names](Call& told, const std::vector<Finding>& findings) {
+             const bool is_sharded = told.database.is_sharded;
+             const bool counts_remote = !is_sharded || IsFirstMaster(*told.around);
+             told.reply.Array(2 * names.size());
+             for (std::size_t i = 0; i < names.size(); ++i) {
+               std::uint64_t sum = 0;
+               for (const Finding& finding : findings) {
+                 if (!is_sharded || &finding == findings.data()) sum += CountAt(finding.counts, i);
+                 if (counts_remote) sum += CountAt(finding.remote_counts, i);
+               }
+               told.reply.Text(names[i]);
+               told.reply.Integer(static_cast<std::int64_t>(sum));
+             }
+           });
 }
 
 void AboutPubSub(Call& call) {
@@ -200,8 +208,7 @@ constexpr RedisCommand kPubSubCommands[] = {
     {"publish", 3, Use::kNoKeys, 0, 0, 0, +[](Call& call) { PublishTo(call, Topic::kChannel); },
      "pubsub", "Posts a message to a channel.", kInRegion, kPublishes},
     {"pubsub", -2, Use::kNoKeys, 0, 0, 0, AboutPubSub, "pubsub",
-     "A container for Pub/Sub commands.",
-     "counts the clients of all nodes of the region; see also Cluster clients"},
+     "A container for Pub/Sub commands.", "see Pub/Sub and Cluster clients"},
     {"punsubscribe", -1, Use::kConnection, 0, 0, 0,
      +[](Call& call) { UnsubscribeFrom(call, Topic::kPattern); }, "pubsub",
      "Stops listening to messages published to channels that match one or more patterns.", "",

@@ -4,17 +4,25 @@
 #include <utility>
 
 #include "base/cluster_slot.h"
+#include "redis/channel_rights.h"
 #include "redis/command_table.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 
-bool MayPublish(const Client& client) {
-  return !client.grant || api::ObjectionTo(*client.grant, api::Broadcast{}).empty();
+bool MayUseAllSpaces(const Client& client) {
+  return !client.grant || (!IsReadOnly(client) && !IsForSomeSpaces(client));
 }
 
-api::Broadcast BroadcastOf(const Database& database, Bytes body) {
-  return {std::move(body), database.publishes_everywhere ? database.space : std::string()};
+bool MayPublish(const Call& call) {
+  return MayUseAllSpaces(*call.client) ||
+         ObjectionToChannels(*call.client, call.database, api::Role::kWrite).empty();
+}
+
+api::Broadcast BroadcastOf(const Call& call, Bytes question) {
+  const Database& database = call.database;
+  return {api::WithScope(std::move(question), ScopeOf(*call.client, database)),
+          database.publishes_everywhere ? database.space : std::string()};
 }
 
 bool IsOneSlot(const std::vector<ByteView>& keys) {
@@ -35,7 +43,7 @@ api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::s
   program->is_resp3 = call.reply.resp() == Resp::k3;
   for (const std::vector<Bytes>& words : program->units[place].commands) {
     if (!FindCommand(words[0])->Has(kScript)) continue;
-    program->may_use_all |= MayPublish(*call.client);
+    program->may_use_all |= MayPublish(call);
     program->forbids_script_writes = call.database.merge.refuses_winners;
   }
   api::Transact step = TransactOf(call.database.space, std::move(program), place);
@@ -63,7 +71,7 @@ void RunAsOneStep(Call& call) {
 
 void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then) {
   if (messages.empty()) return then(call);
-  api::Broadcast first = BroadcastOf(call.database, std::move(messages.front()));
+  api::Broadcast first = BroadcastOf(call, std::move(messages.front()));
   messages.erase(messages.begin());
   const bool took_failures = std::exchange(call.takes_failures, true);
   call.Ask({std::move(first)}, [took_failures, messages = std::move(messages),

@@ -22,9 +22,10 @@ inline api::Transact TransactOf(const Call& call, Unit unit) {
 }
 
 // Whether its token may write to all namespaces.
-bool MayPublish(const Client& client);
-// Returns the broadcast of a message that is published in this database.
-api::Broadcast BroadcastOf(const Database& database, Bytes body);
+bool MayUseAllSpaces(const Client& client);
+bool MayPublish(const Call& call);
+// Returns the broadcast of an encoded Question, in the call's database and with its rights.
+api::Broadcast BroadcastOf(const Call& call, Bytes question);
 
 // Whether a write that one step cannot do may still be done in several. If so, that is counted.
 bool MaySpanSlots(const Call& call);

@@ -55,10 +55,12 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
            .is_global = space.write_level == topology::WriteLevel::kGlobalQuorum,
            .partition_bits = topology.partition_bits,
            .is_home = is_home,
-           .publishes_everywhere = is_home,
+           .publishes_everywhere = is_home || topology.global_pubsub,
            .keyspace_events = space.keyspace_events,
            .reads_nearest = space.read_level == topology::ReadLevel::kOne,
-           .merge = MergeRulesOf(topology, space, FirstFormatWith(Capability::kMergeChoice))});
+           .merge = MergeRulesOf(topology, space, FirstFormatWith(Capability::kMergeChoice)),
+           .scopes_channels = cluster_.at(node_).up() && cluster_.ring_node(node_).ring().Supports(
+                                                             Capability::kSystemWidePubSub)});
     }
     return databases;
   };

@@ -12,6 +12,7 @@
 #include "sim/world/planted_homes.h"
 #include "sim/world/planted_moves.h"
 #include "sim/world/planted_programs.h"
+#include "sim/world/planted_pubsub.h"
 #include "sim/world/planted_reads.h"
 #include "sim/world/planted_starts.h"
 #include "sim/world/sim_programs.h"
@@ -62,6 +63,10 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kNeedNoDots: return NeedNoDots;
     case Plant::kNeedNoEntries: return NeedNoEntries;
     case Plant::kFreshStandbys: return PostdatePulses;
+    case Plant::kForgetDependencies: return ForgetDependencies;
+    case Plant::kForgetEarlier: return ForgetEarlierDependencies;
+    case Plant::kForgetPositions: return ForgetHomePositions;
+    case Plant::kKeepOldCounts: return KeepOldCounts;
     case Plant::kServeOnReturn: return GiveUpAtOnce;
     case Plant::kMintUnasked: return ClearWithoutAsking;
     case Plant::kOpenLostHomes: return HideEarlierWrites;

@@ -112,6 +112,11 @@ enum class Plant {
   kNeedNoDots,     // a sequencer tells that any copy shows a write
   kNeedNoEntries,  // a home tells that any standby shows a write
   kFreshStandbys,  // a standby never finds itself too far behind
+  // These are bugs of Pub/Sub (planted_pubsub.h).
+  kForgetDependencies,  // a message does not wait for its connection's writes
+  kForgetEarlier,       // after a gap, it waits only for those since the message before it
+  kForgetPositions,     // a standby may answer without the writes before a message
+  kKeepOldCounts,       // subscribers whose leaving was missed are still counted
   // These are bugs of loading (planted_starts.h).
   kServeOnReturn,  // a region with its disks serves before it has what it has missed
   kMintUnasked,    // a node mints before the other regions have told its incarnations

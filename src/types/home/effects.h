@@ -57,7 +57,8 @@ struct HomeEffects {
   bool is_restore = false;  // It has written rows without a look at their keys.
   std::vector<Deadline> deadlines{};
   std::vector<NamespaceId> littered{};  // These databases have something new to be erased.
-  std::vector<Bytes> notifications{};   // These are bodies of broadcasts.
+  // These are bodies of broadcasts, each with the namespace of its key.
+  std::vector<std::pair<NamespaceId, Bytes>> notifications{};
   std::optional<Progress> progress{};
   std::uint64_t expired_keys = 0;  // So many were removed because their TTL had passed.
 

@@ -42,6 +42,8 @@ template struct TaggedCodec<wan::RegionHomeAnswer>;
 template struct TaggedCodec<wan::RegionPublication>;
 template struct TaggedCodec<wan::RegionHomeLog>;
 template struct TaggedCodec<wan::RegionKeysUsed>;
+template struct TaggedCodec<wan::RegionSubscriberCounts>;
+template struct TaggedCodec<wan::RegionResendRequest>;
 
 namespace wan {
 

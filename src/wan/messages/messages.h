@@ -338,6 +338,12 @@ struct RegionHomeLog : local::HomeLogMessage {
 struct RegionKeysUsed : local::KeysUsed {
   static constexpr std::uint8_t kNumber = 105;
 };
+struct RegionSubscriberCounts : local::SubscriberCounts {
+  static constexpr std::uint8_t kNumber = 106;
+};
+struct RegionResendRequest : local::ResendRequest {
+  static constexpr std::uint8_t kNumber = 107;
+};
 
 // These two are from format 6 on too.
 struct RegionKeyMoveCall : local::KeyMoveCall {
@@ -488,7 +494,7 @@ using WanMessage =
                  LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
                  AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
                  RegionKeyMoveCall, RegionKeyMoveReport, RegionPublication, RegionHomeLog,
-                 RegionKeysUsed>;
+                 RegionKeysUsed, RegionSubscriberCounts, RegionResendRequest>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -124,6 +124,17 @@ TEST(CommandTest, EveryCommandComesBackAsItWas) {
   }
 }
 
+// Only a process's own server sends these, so no other release reads their bytes.
+TEST(CommandTest, SubscribersAndEarlierWritesComeBackAsTheyWere) {
+  for (const Command& command :
+       {Command(ChangeSubscribers{{{{Topic::kPattern, "a", "b", true}, -2}}}),
+        Command(Broadcast{"body", "", {{{"a", {{7}}}}, {{{3}, "at"}}}})}) {
+    const Bytes bytes = EncodeCommand(command);
+    EXPECT_EQ(EncodeCommand(DecodeCommand(bytes).value()), bytes);
+  }
+  EXPECT_EQ(EncodeCommand(Broadcast{"body", "a"}), EncodeCommand(Broadcast{"body"}) + "\1a");
+}
+
 TEST(CommandTest, WhatThisReleaseDoesNotKnowIsRefused) {
   Bytes command = EncodeCommand(GetStatus{});
   command[1] = 0x7f;

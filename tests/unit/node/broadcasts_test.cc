@@ -28,7 +28,8 @@ class BroadcastsTest : public testing::Test {
   }
 
   local::LocalNode node_{1, {}, WithRedis()};
-  Broadcasts broadcasts_{node_.ring, node_.turn, node_.liveness};
+  HeardWrites heard_;
+  Broadcasts broadcasts_{node_.replica, node_.liveness, heard_};
 };
 
 TEST_F(BroadcastsTest, AllNodesAreToldAndWhatEachAnswersComesBack) {
@@ -94,7 +95,7 @@ TEST_F(BroadcastsTest, TooManyAtOnceAreRefused) {
 
 TEST_F(BroadcastsTest, WithoutAnybodyToTellItIsDoneAtOnce) {
   local::LocalNode alone(1);  // of a region that serves no clients of Redis
-  Broadcasts broadcasts(alone.ring, alone.turn, alone.liveness);
+  Broadcasts broadcasts(alone.replica, alone.liveness, heard_);
   broadcasts.Start(alone.replica.actor());
   broadcasts.Begin(local::At(0), {1}, {"news"});
   EXPECT_TRUE(Answered(alone.End())->empty());
@@ -120,7 +121,7 @@ TEST_F(BroadcastsTest, AServerThatLagsTooFarIsToldOfTheLoss) {
 
 TEST_F(BroadcastsTest, APeerNoticesThatItHasMissedTheLastMessage) {
   local::LocalNode other(2, {}, WithRedis());
-  Broadcasts peer(other.ring, other.turn, other.liveness);
+  Broadcasts peer(other.replica, other.liveness, heard_);
   topology::View view = topology::FirstView(WithRedis(), {}, kNewestFormat);
   ++view.number;
   node_.ring.Adopt(view);
@@ -138,7 +139,7 @@ TEST_F(BroadcastsTest, APeerNoticesThatItHasMissedTheLastMessage) {
   };
   broadcasts_.Begin(local::At(0), {1}, {"news"});
   broadcasts_.Announce(local::At(0), local::kHome, "event");
-  EXPECT_THAT(heard_at(1000), ElementsAre("news", "event"));
+  EXPECT_THAT(heard_at(1000), ElementsAre("news", testing::StartsWith("event")));
   node_.liveness.Set({2}, local::PeerState::kDown);
   broadcasts_.Announce(local::At(1000), local::kHome, "unheard");
   EXPECT_THAT(heard_at(2000), ElementsAre());

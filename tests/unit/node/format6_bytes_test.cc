@@ -38,5 +38,15 @@ TEST_F(Format6BytesTest, RecordsOfAStart) {
                 local::AdminRecords{local::AdminSet::kHeldHomes, true, {{"3/1/2", ""}}});
 }
 
+TEST_F(Format6BytesTest, DependenciesAndScopesOfMessages) {
+  const local::Dependencies dependencies{{{4}}, {{{{4}, {5}}, {}}}, {{{3}, "at"}}, true};
+  ExpectMessage("notify_with_dependencies", local::Notify{7, "body", dependencies});
+  ExpectMessage("publication_with_dependencies",
+                local::Publication{{{2}, Role::kNode, 3}, 9, {4}, 7, 300, "body", dependencies});
+  ExpectStruct("message_with_scope",
+               api::ChannelQuestion{{}, {}, {"a", "b"}, {api::ChannelScope::Kind::kConfined, "c"}});
+  ExpectStruct("program_with_channels", api::Program{.has_channels = {true}});
+}
+
 }  // namespace
 }  // namespace meridian::node

@@ -72,16 +72,105 @@ TEST_F(RedisPubSubTest, AResetEndsListening) {
   EXPECT_EQ(Say("UNSUBSCRIBE"), "*3\r\n" + Text("unsubscribe") + kNone + Number(0));
 }
 
-TEST_F(RedisPubSubTest, ATokenForSomeNamespacesHearsNothing) {
-  api::Grant grant{.holder = "web", .role = api::Role::kWrite, .spaces = {"first"}};
-  around.check = [&](std::string_view) { return Result<api::Grant>(grant); };
-  Say("AUTH token");
-  EXPECT_THAT(Say("SUBSCRIBE news"), testing::StartsWith("-NOPERM "));
+class RedisTenantsTest : public RedisFixture {
+ protected:
+  RedisTenantsTest() {
+    around.check = [this](std::string_view) { return Result<api::Grant>(grant_); };
+    around.databases = [this, plain = around.databases] {
+      std::vector<Database> all = plain();
+      for (Database& database : all) database.scopes_channels = is_finalized_;
+      all[1].main_space = main_of_second_;
+      return all;
+    };
+    Say("AUTH token");
+    for (const auto& [listener, audience] :
+         {std::pair(&own_, Audience{"first", {"first"}}), std::pair(&open_here_, Audience{"first"}),
+          std::pair(&neighbour_, Audience{"last", {"last"}}),
+          std::pair(&open_there_, Audience{"last"})}) {
+      subscriptions.Add(Topic::kPattern, "*", *listener, audience);
+      subscriptions.Add(Topic::kChannel, "of " + std::to_string(listener->number), *listener,
+                        audience);
+    }
+  }
+
+  // Returns a digit for each listener that has heard something.
+  std::string Hearers() {
+    std::string all;
+    for (Listener* const one : {&own_, &open_here_, &neighbour_, &open_there_}) {
+      if (!std::exchange(one->told, {}).empty()) all += std::to_string(one->number);
+    }
+    return all;
+  }
+
+  api::Grant grant_{.holder = "web", .role = api::Role::kWrite, .spaces = {"first"}};
+  bool is_finalized_ = true;
+  std::string main_of_second_;
+  Listener own_{1}, open_here_{2}, neighbour_{3}, open_there_{4};
+};
+
+TEST_F(RedisTenantsTest, AConfinedTokenReachesAndSeesOnlyItsDatabase) {
+  EXPECT_EQ(Say("PUBLISH news hello"), Number(2));
+  EXPECT_EQ(Hearers(), "12");
+  EXPECT_EQ(Say("EVAL \"return redis.call('publish', 'news', 1)\" 1 k"), Number(1));
+  EXPECT_EQ(Hearers(), "12");
+  EXPECT_EQ(Say("PUBSUB CHANNELS"), Texts({"of 1", "of 2"}));
+  EXPECT_THAT(Say("PUBSUB NUMSUB \"of 3\""), testing::EndsWith(Number(0)));
+  Say("SELECT 1");
+  for (const char* const command : {"SUBSCRIBE news", "PUBLISH news hello", "PUBSUB CHANNELS"})
+    EXPECT_THAT(Say(command), testing::StartsWith("-NOPERM "));
+}
+
+TEST_F(RedisTenantsTest, AnOpenTokenReachesItsLikeEverywhereAndTenantsInItsDatabase) {
+  grant_.spaces.clear();
+  EXPECT_EQ(Say("PUBLISH news hello"), Number(3));
+  EXPECT_EQ(Hearers(), "124");
+}
+
+TEST_F(RedisTenantsTest, KeyspaceEventsNeedTheirNamespaceAndCannotBeForged) {
+  const Bytes channel = "__keyspace@1__:secret";
+  subscriptions.Tell(Topic::kChannel, channel, "set", {api::ChannelScope::Kind::kEvent, "last"});
+  EXPECT_EQ(Hearers(), "234");
+  subscriptions.Add(Topic::kChannel, channel, open_here_, {"first"});
+  EXPECT_EQ(Say("PUBLISH " + channel + " del"), Number(0));
+  EXPECT_EQ(Say("PUBSUB CHANNELS __*"), Texts({}));
+}
+
+TEST_F(RedisTenantsTest, AMessageWithoutAScopeReachesNoTenant) {
+  subscriptions.Tell(Topic::kChannel, "news", "of release 0.5");
+  EXPECT_EQ(Hearers(), "24");
+}
+
+TEST_F(RedisTenantsTest, ATokenForAPartOfADatabaseHasNoChannels) {
+  main_of_second_ = "whole";
+  grant_.spaces = {"last"};
+  Say("SELECT 1");
+  EXPECT_THAT(Say("SUBSCRIBE news"), testing::HasSubstr("may not use the namespace \"whole\""));
+  EXPECT_THAT(Say("EVAL \"return redis.call('publish', 'news', 1)\" 1 k"),
+              testing::HasSubstr("may write to its database"));
+  EXPECT_EQ(Hearers(), "");
+}
+
+TEST_F(RedisTenantsTest, AReaderListensAndCountsButDoesNotPublish) {
+  grant_.role = api::Role::kRead;
   EXPECT_THAT(Say("PUBLISH news hello"), testing::StartsWith("-NOPERM "));
-  grant.spaces.clear();
-  Say("SUBSCRIBE news");
+  EXPECT_EQ(Say("PUBSUB NUMPAT"), Number(1));
+  EXPECT_THAT(Say("SUBSCRIBE news"), testing::EndsWith(Number(1)));
+}
+
+TEST_F(RedisTenantsTest, ChannelsWaitUntilTheUpgradeIsFinalized) {
+  is_finalized_ = false;
+  for (const char* const command : {"SUBSCRIBE news", "PUBLISH news hello"})
+    EXPECT_THAT(Say(command), testing::HasSubstr("once the upgrade is finalized"));
+}
+
+TEST_F(RedisTenantsTest, ASubscriptionEndsWithItsTokenOrItsDatabase) {
+  grant_.spaces = {"last"};
+  Say("SELECT 1\r\nSUBSCRIBE news");
   EXPECT_FALSE(conversation->ListensUnasked());
-  grant.spaces = {"first"};
+  main_of_second_ = "another";
+  EXPECT_TRUE(conversation->ListensUnasked());
+  main_of_second_.clear();
+  grant_.spaces = {"first"};
   EXPECT_TRUE(conversation->ListensUnasked());
 }
 

@@ -218,7 +218,7 @@ TEST_F(ScriptsTest, AScriptPublishesOnlyIfItsClientMay) {
     return grant;
   };
   EXPECT_EQ(Say("AUTH token"), kOk);
-  EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("may write everywhere"));
+  EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("may write to its database"));
   EXPECT_THAT(listener_.told, testing::IsEmpty());
 }
 

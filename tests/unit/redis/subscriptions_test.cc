@@ -38,5 +38,19 @@ TEST_F(SubscriptionsTest, WhoHasLeftIsForgotten) {
   EXPECT_TRUE(all_.Matching(Topic::kChannel, "*").empty());
 }
 
+TEST_F(SubscriptionsTest, ChangesAreAddedUpUntilTheyAreTaken) {
+  int calls = 0;
+  all_.WatchChanges([&] { ++calls; });
+  all_.Add(Topic::kChannel, "a", one_);
+  all_.Add(Topic::kChannel, "a", one_);
+  all_.Add(Topic::kChannel, "a", other_);
+  all_.Add(Topic::kChannel, "b", other_);
+  all_.Remove(Topic::kChannel, "b", other_);
+  EXPECT_GE(calls, 1);
+  EXPECT_THAT(all_.TakeChanges(9), ElementsAre(testing::Field(&api::SubscriberCount::count, 2)));
+  all_.Drop(one_);
+  EXPECT_THAT(all_.TakeChanges(9), ElementsAre(testing::Field(&api::SubscriberCount::count, -1)));
+}
+
 }  // namespace
 }  // namespace meridian::redis

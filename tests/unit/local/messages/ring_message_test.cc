@@ -271,6 +271,15 @@ const std::map<std::string, RingMessage>& Examples() {
     all.merge(OrderExamples());
     all.merge(HealthExamples());
     all.emplace("keys_used", KeysUsed{{4}, {{7}, {300}}});
+    const ProcessId origin{{2}, Role::kNode, 3};
+    const SeenQuestion question{300, SeenKind::kArrivals, {{{{4}, {5}}, {}}}};
+    all.emplace("seen_question", question);
+    all.emplace("seen_answer", SeenAnswer{question});
+    all.emplace(
+        "subscriber_counts",
+        SubscriberCounts{
+            origin, 9, {1}, 300, false, 7, true, {{{api::Topic::kPattern, "a", "b", true}, 2}}});
+    all.emplace("resend_request", ResendRequest{origin, {4}, 300});
     return all;
   }();
   return kExamples;

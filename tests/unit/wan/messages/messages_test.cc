@@ -101,6 +101,9 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RegionPublication{}), '\x67' + local::Pack(local::Publication{}).substr(1));
   EXPECT_EQ(Pack(RegionHomeLog{}), '\x68' + local::Pack(local::HomeLogMessage{}).substr(1));
   EXPECT_EQ(Pack(RegionKeysUsed{}), '\x69' + local::Pack(local::KeysUsed{}).substr(1));
+  EXPECT_EQ(Pack(RegionSubscriberCounts{}),
+            '\x6a' + local::Pack(local::SubscriberCounts{}).substr(1));
+  EXPECT_EQ(Pack(RegionResendRequest{}), '\x6b' + local::Pack(local::ResendRequest{}).substr(1));
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }

@@ -3,7 +3,7 @@
 
 #pragma once
 
-namespace meridian::local {
+namespace meridian {
 
 struct TrailingFlag {
   bool is_set = false;
@@ -15,4 +15,4 @@ struct TrailingFlag {
   }
 };
 
-}  // namespace meridian::local
+}  // namespace meridian
