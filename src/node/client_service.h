@@ -110,6 +110,7 @@ class ClientService final : public local::Part {
   // How much of other regions is here, for sessions.
   void OnRegionMarks(Moment now, ProcessId gateway, const local::RegionMarks& marks) {
     sessions_.OnMarks(now, gateway, marks);
+    homes_.requests().OnReached(now, marks.reached);
   }
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   HomeService& homes() { return homes_; }

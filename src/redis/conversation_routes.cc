@@ -19,9 +19,10 @@ constexpr Duration kHoldPatience = std::chrono::seconds(15);
 // A call that has waited so long for earlier ones may have missed a whole move.
 constexpr Duration kRouteTrustedFor = std::chrono::milliseconds(100);
 
+// A message is ordered as a write is.
 bool IsWriteInDivision(const Call& call) {
-  return call.division &&
-         (call.command->use == Use::kWrites || call.command->multi_role == MultiRole::kExecute);
+  return call.division && (call.command->use == Use::kWrites || call.command->Has(kPublishes) ||
+                           call.command->multi_role == MultiRole::kExecute);
 }
 
 // The commands of a transaction were judged when they were queued, by their namespace of then.

@@ -34,6 +34,9 @@ local::RegionMarks GatewayNode::MarksOfRegions(Moment now) const {
   for (const auto& [id, remote] : remotes_) {
     const std::uint64_t until = remote.lag().Now(now).complete_until_ms;
     if (until != 0) marks.marks.push_back({id, until});
+    const bool is_reached = remote.Alive(now) || relay_.IsReachedByOthers(now, id);
+    if (is_reached && !relay_.IsUnheard(now) && ring_.Supports(Capability::kPrefixes))
+      marks.reached.push_back(id);
   }
   return marks;
 }

@@ -192,6 +192,9 @@ std::string ObjectionOfLayout(const DatabaseLayout& layout, const PrefixAdvice& 
 
 DatabaseLayout LayoutOfDatabases(Topology topology) {
   DatabaseLayout layout{std::move(topology)};
+  for (const Namespace& space : layout.topology.namespaces) {
+    if (!space.prefixes.empty()) layout.prefixes[space.id] = space.prefixes;
+  }
   return layout;
 }
 

@@ -193,10 +193,13 @@ struct RegionMarks {
 
   std::uint64_t clock_ms = 0;  // the gateway's, since 1970
   std::vector<RegionMark> marks;
+  // With Capability::kPrefixes, these are the regions that the gateway can exchange messages with.
+  std::vector<RegionId> reached{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(clock_ms, marks);
+    codec::Trailing(archive, reached);
   }
 };
 

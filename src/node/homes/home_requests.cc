@@ -87,6 +87,7 @@ void HomeRequests::Add(Moment now, std::vector<ClientStep> clients, api::Transac
                   .move_term = step.options.move_term};
   Bytes needs = is_nearest ? std::move(step.ticket.needs) : Bytes();
   step.ticket = {ring_.self(), 0, ++last_number_, start_, 0, step.room, std::move(needs)};
+  const bool settles_lane = step.writes && lanes_[space].unsettled() != 0;
   if (step.writes) {
     HomeLanes& lanes = lanes_[space];
     step.ticket.lane = lanes.Take();
@@ -94,6 +95,7 @@ void HomeRequests::Add(Moment now, std::vector<ClientStep> clients, api::Transac
   }
   Request request{std::move(clients), std::move(step), space, now.monotonic,
                   now.monotonic + patience};
+  request.settles_lane = settles_lane;
   if (timeout_ms != 0) timers_.Arm(request.give_up_at, last_number_);
   Try(now, requests_.emplace(last_number_, std::move(request)).first);
 }
@@ -111,13 +113,44 @@ void HomeRequests::Try(Moment now, RequestMap::iterator at) {
   const bool tries_standby = request.tries == 0 && api::IsNearestRead(request.step) &&
                              home.HasLog() && home.replicas.contains(ring_.self().region);
   request.step.options.timeout_ms = tries_standby ? kStandbyTimeoutMs : kTryTimeoutMs;
-  const RegionId region = tries_standby ? ring_.self().region : NextRegionOf(request, home);
+  // Without the others, only a home that need not survive its region can be here.
+  const bool tries_here =
+      tries_standby ||
+      (request.tries == 0 && home.survives == topology::Survives::kNode &&
+       home.replicas.contains(ring_.self().region) && reach_.IsCutOffFrom(now.monotonic, home));
+  if (!tries_here && RefuseIfCutOff(now, at, home)) return;
+  const RegionId region = tries_here ? ring_.self().region : NextRegionOf(request, home);
   if (region == ring_.self().region) {
     local_tries_.push_back({id, request.step});
   } else {
     SendFar(now, at, space->placement, region);
   }
   ++request.tries;
+}
+
+bool HomeRequests::RefuseIfCutOff(Moment now, RequestMap::iterator at,
+                                  const topology::Placement& home) {
+  const Request& request = at->second;
+  const bool blocks = request.step.home_use == api::HomeUse::kBlocking;
+  if (request.clients.empty() || blocks || request.tries != request.redirects) return false;
+  if (!reach_.IsCutOffFrom(now.monotonic, home)) return false;
+  const auto found = found_in_.find(home.id);
+  const bool is_here = found != found_in_.end() && found->second == ring_.self().region;
+  if (is_here && home.survives == topology::Survives::kNode) return false;
+  const std::string why =
+      ring_.region().name + " is cut off from the home of namespace '" + request.step.space + "'";
+  unanswered_[request.space] = {now.monotonic, why};
+  for (const ClientStep& client : request.clients) {
+    turn_.Reply(client.tag,
+                api::EncodeAnswer(Refused(api::Status::kUnavailable, why + "; nothing was done")));
+  }
+  if (request.settles_lane) {
+    lanes_[request.space].SettleBy(request.step.ticket.lane, now.monotonic + kSettleAfterFailure);
+  } else if (request.step.writes) {
+    lanes_[request.space].Free(request.step.ticket.lane);
+  }
+  End(at);
+  return true;
 }
 
 // A standby in this region is asked first, because it says at once where the home is.
@@ -202,6 +235,10 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
     return Fail(now, at, std::move(*answer), may_have_run);
   }
   if (from.role == Role::kGateway) request.far_tries = 0;
+  // A home that names itself may have run the request, and waits for a majority.
+  const RegionId here = ring_.self().region;
+  if (from == ring_.self() && !answer->maybe && api::HomeRedirectIn(*answer).value_or(here) != here)
+    ++request.redirects;
   request.last_failure = api::CauseIn(answer->message);
   const Duration pause =
       kPauseAfterFailure * (1U << std::min(request.tries - 1, kPauseDoublingsMax));
@@ -276,6 +313,7 @@ void HomeRequests::SettleLanes(Moment now) {
 }
 
 void HomeRequests::Tick(Moment now) {
+  reach_.Tick(now.monotonic);
   for (const std::uint64_t number : owed_timers_.DueBy(now.monotonic)) Settle(now, {number, false});
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     const auto at = requests_.find(id);

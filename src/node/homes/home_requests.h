@@ -10,6 +10,9 @@
 // A home with standbys may have moved. The node asks the region that has answered last, follows a
 // standby's redirect, and tries the home's other regions in turn while it gets neither. A nearest
 // read makes its first try in this region, if that has a copy.
+//
+// A region that is cut off from a home refuses its requests at once, so that they do not hold up
+// the commands on merged keys behind them. Only those that block go on waiting.
 
 #pragma once
 
@@ -26,6 +29,7 @@
 #include "base/turn.h"
 #include "node/homes/gateway_choice.h"
 #include "node/homes/home_lanes.h"
+#include "node/homes/region_reach.h"
 #include "node/homes/shared_writes.h"
 
 namespace meridian::node {
@@ -55,6 +59,9 @@ class HomeRequests {
   void OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes answer);
   void Settle(Moment now, const api::SettlePops& pops);
   void Heard(Moment now, ProcessId gateway) { gateways_.Heard(now.monotonic, gateway); }
+  void OnReached(Moment now, const std::vector<RegionId>& regions) {
+    reach_.OnReached(now.monotonic, regions);
+  }
   const GatewayChoice& gateways() const { return gateways_; }
   void Tick(Moment now);
   Instant NextDeadline() const;
@@ -80,6 +87,8 @@ class HomeRequests {
     bool is_unanswered = false;
     RegionId asked{};             // Its last distant try went there.
     std::uint32_t far_tries = 0;  // So many in a row did.
+    std::uint32_t redirects = 0;  // So many tries in this region were sent on without a run.
+    bool settles_lane = false;    // Its lane had a receipt that waited for the next request.
 
     bool IsOverdue(Instant now) const {
       return !clients.empty() && now - began_at >= api::kProblemAfter;
@@ -95,6 +104,8 @@ class HomeRequests {
   std::optional<api::ClientAnswer> ObjectionTo(const topology::Namespace* space) const;
   void Add(Moment now, std::vector<ClientStep> clients, api::Transact step, NamespaceId space);
   void Try(Moment now, RequestMap::iterator at);
+  // Returns false if the request may still find its home, or may have run.
+  bool RefuseIfCutOff(Moment now, RequestMap::iterator at, const topology::Placement& home);
   void TryAgainAt(Instant when, RequestMap::iterator at);
   RegionId NextRegionOf(Request& request, const topology::Placement& home) const;
   void NoteWhereabouts(Request& request, const api::ClientAnswer& answer, RegionId named);
@@ -109,6 +120,7 @@ class HomeRequests {
   Turn& turn_;
   const std::uint64_t start_;
   GatewayChoice gateways_{ring_};
+  RegionReach reach_{ring_};
   ProcessId last_gateway_{};  // It has brought the last answer.
   std::uint64_t last_number_ = 0;
   SharedWrites shared_;

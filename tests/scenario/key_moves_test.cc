@@ -1,0 +1,210 @@
+// Prefixes and whole databases that move between namespaces while they are served.
+
+#include <set>
+
+#include "api/program.h"
+#include "redis/program.h"
+#include "support/divided_system.h"
+
+namespace meridian::sim {
+namespace {
+
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class KeyMovesTest : public DividedSystem {
+ protected:
+  static KeyDivision WithB(Place place) {
+    KeyDivision division = Usual();
+    division.prefixes[1] = place;
+    return division;
+  }
+
+  void WriteAllTypes() {
+    RedisWords fields{"HSET", "b:large"};
+    for (int i = 0; i < 1500; ++i) fields.insert(fields.end(), {std::to_string(i), "v"});
+    const std::vector<Bytes> replies = Pipe(2, {{"SET", "b:string", "v", "EX", "5000"},
+                                                {"SET", "b:empty", ""},
+                                                {"SET", "b:long", Bytes(50'000, 'x'), "EX", "6000"},
+                                                {"INCRBY", "b:count", "41"},
+                                                {"HSET", "b:hash", "f", "1", "g", "2"},
+                                                {"HEXPIRE", "b:hash", "7000", "FIELDS", "1", "g"},
+                                                {"SADD", "b:set", "x", "y"},
+                                                {"EXPIRE", "b:set", "8000"},
+                                                {"ZADD", "b:zset", "0.1", "x", "-inf", "y"},
+                                                {"PFADD", "b:hll", "x", "y", "z"},
+                                                {"SETBIT", "b:bits", "100", "1"},
+                                                fields});
+    ASSERT_THAT(replies, testing::Each(testing::Not(testing::StartsWith("-"))));
+  }
+  std::vector<Bytes> ReadAllTypes(std::uint16_t region) {
+    return Pipe(region, {{"MGET", "b:string", "b:empty", "b:long", "b:count"},
+                         {"EXPIRETIME", "b:string"},
+                         {"EXPIRETIME", "b:long"},
+                         {"HGETALL", "b:hash"},
+                         {"HEXPIRETIME", "b:hash", "FIELDS", "2", "f", "g"},
+                         {"SMEMBERS", "b:set"},
+                         {"EXPIRETIME", "b:set"},
+                         {"ZRANGE", "b:zset", "0", "-1", "WITHSCORES"},
+                         {"PFCOUNT", "b:hll"},
+                         {"BITCOUNT", "b:bits"},
+                         {"HLEN", "b:large"},
+                         {"DBSIZE"}});
+  }
+  std::string Problems() { return s_.Status(Scenario::Node(1, 1)); }
+};
+
+TEST_F(KeyMovesTest, AllTypesKeepTheirContentsAndTtlsOnEveryWay) {
+  WriteAllTypes();
+  const std::vector<Bytes> before = ReadAllTypes(2);
+  ASSERT_EQ(before.back(), ":10\r\n");
+  for (const Place place : {Place::kMerged, Place::kOtherHome, Place::kWithRest}) {
+    Move(WithB(place));
+    EXPECT_EQ(ReadAllTypes(3), before);
+    Say(2, {"GET", "b:string"});
+    EXPECT_EQ(took_ < kOneWay, place == Place::kMerged);
+  }
+  EXPECT_EQ(Present().committed_moves, 3U);
+  EXPECT_EQ(Present().FindNamespace("other"), nullptr);
+}
+
+TEST_F(KeyMovesTest, AWholeDatabaseMovesBothWays) {
+  WriteAllTypes();
+  const std::vector<Bytes> before = ReadAllTypes(2);
+  for (const bool merges : {true, false}) {
+    KeyDivision division = Usual();
+    division.merges_rest = merges;
+    Move(division);
+    EXPECT_EQ(ReadAllTypes(3), before);
+  }
+}
+
+TEST_F(KeyMovesTest, AListAndItsBlockedPopFollowToAnotherHome) {
+  Say(1, {"RPUSH", "b:list", "x", "y"});
+  const std::shared_ptr<RedisConnection> popper = Connect(2);
+  const auto popped = Begin(*popper, {{"BLPOP", "b:jobs", "0"}});
+  Move(WithB(Place::kOtherHome));
+  EXPECT_EQ(Say(1, {"LRANGE", "b:list", "0", "-1"}), "*2\r\n" + Text("x") + Text("y"));
+  EXPECT_THAT(*popped, testing::IsEmpty());
+  Say(1, {"RPUSH", "b:jobs", "one"});
+  EXPECT_TRUE(RunUntil([&] { return !popped->empty(); }, seconds(1)));
+  EXPECT_THAT(*popped, ElementsAre(HasSubstr("one")));
+}
+
+TEST_F(KeyMovesTest, AListStopsAMoveToMergedDataUntilItIsGone) {
+  Pipe(1, {{"RPUSH", "b:secret", "x"}, {"SET", "b:1", "v"}});
+  Edit(WithB(Place::kMerged));
+  EXPECT_FALSE(AwaitEnd(seconds(35)));
+  EXPECT_THAT(Problems(), testing::AllOf(HasSubstr("the move of keys does not end"),
+                                         testing::Not(HasSubstr("secret"))));
+  EXPECT_EQ(Say(2, {"LPOP", "b:secret"}), Text("x"));
+  EXPECT_TRUE(AwaitEnd());
+  EXPECT_EQ(Say(2, {"GET", "b:1"}), Text("v"));
+}
+
+TEST_F(KeyMovesTest, ARegionThatIsAwayBlocksAMoveWhichCanThenBeTakenBack) {
+  Say(1, {"SET", "b:1", "v"});
+  s_.CutRegions(3, 1);
+  s_.CutRegions(3, 2);
+  Edit(WithB(Place::kMerged));
+  EXPECT_FALSE(AwaitEnd(seconds(35)));
+  EXPECT_THAT(Problems(), HasSubstr("which does not answer"));
+  EXPECT_EQ(Say(2, {"APPEND", "b:1", "w"}), ":2\r\n");
+  EXPECT_LT(took_, 4 * kOneWay);
+  Edit(Usual());
+  s_.Heal();
+  EXPECT_TRUE(AwaitEnd());
+  EXPECT_EQ(Present().committed_moves, 0U);
+  EXPECT_THAT(Pipe(3, {{"GET", "b:1"}, {"DBSIZE"}}), ElementsAre(Text("vw"), ":1\r\n"));
+}
+
+TEST_F(KeyMovesTest, AHoldThatARegionInterruptsIsGivenUpAndTriedAgain) {
+  Edit(WithB(Place::kMerged));
+  ASSERT_TRUE(AwaitHold());
+  s_.CutRegions(3, 1);
+  s_.CutRegions(3, 2);
+  EXPECT_EQ(Say(2, {"INCR", "b:n"}), ":1\r\n");
+  EXPECT_LT(took_, seconds(2) + 40 * kOneWay);
+  // It has not learned whether the move was committed.
+  EXPECT_THAT(Say(3, {"INCR", "b:n"}), HasSubstr("held for a move"));
+  s_.Heal();
+  EXPECT_TRUE(AwaitEnd());
+  EXPECT_EQ(Say(3, {"INCR", "b:n"}), ":2\r\n");
+}
+
+TEST_F(KeyMovesTest, OtherKeysDoNotWaitForAHold) {
+  Edit(WithB(Place::kMerged));
+  ASSERT_TRUE(AwaitHold());
+  EXPECT_EQ(Say(3, {"INCR", "a:n"}), ":1\r\n");
+  EXPECT_LT(took_, kOneWay);
+  EXPECT_EQ(Say(3, {"INCR", "id"}), ":1\r\n");
+  EXPECT_LT(took_, 3 * kOneWay);
+}
+
+TEST_F(KeyMovesTest, AKeyThatWasWatchedBeforeItMovedCountsAsChanged) {
+  const std::shared_ptr<RedisConnection> client = Connect(2);
+  Pipe(*client, {{"WATCH", "b:1"}});
+  Move(WithB(Place::kOtherHome));
+  EXPECT_EQ(Pipe(*client, {{"MULTI"}, {"SET", "b:1", "v"}, {"EXEC"}}).back(), "*-1\r\n");
+}
+
+TEST_F(KeyMovesTest, ATransactionThatWasQueuedBeforeIsJudgedByItsNewNamespace) {
+  const std::shared_ptr<RedisConnection> client = Connect(2);
+  Pipe(*client, {{"MULTI"}, {"SET", "b:1", "v", "NX"}});
+  KeyDivision division = WithB(Place::kMerged);
+  division.merge = topology::Merge::kStrict;
+  Move(division);
+  EXPECT_THAT(Pipe(*client, {{"EXEC"}}), ElementsAre(HasSubstr("strict")));
+}
+
+TEST_F(KeyMovesTest, AScanThatAMoveInterruptsMissesNoKey) {
+  std::vector<RedisWords> writes;
+  for (int i = 0; i < 60; ++i)
+    writes.push_back({"SET", (i % 2 == 0 ? "a:" : "k") + std::to_string(i), "v"});
+  Pipe(1, writes);
+  s_.RunFor(seconds(1));
+  std::set<Bytes> scanned;
+  Bytes cursor = "0";
+  for (bool has_moved = false; cursor != "0" || scanned.empty();) {
+    const std::vector<Bytes> page = ElementsOfReply(Say(2, {"SCAN", cursor, "COUNT", "10"}));
+    cursor = page.at(0).substr(page[0].find('\n') + 1);
+    cursor.resize(cursor.size() - 2);
+    for (const Bytes& key : ElementsOfReply(page.at(1))) scanned.insert(key);
+    if (scanned.size() >= 30 && !std::exchange(has_moved, true))
+      Move({{}, false, topology::Merge::kLoose});
+  }
+  EXPECT_EQ(Present().committed_moves, 1U);
+  EXPECT_EQ(scanned.size(), 60U);
+}
+
+TEST_F(KeyMovesTest, CopiesAreNeverSeenAndAFlushTakesThemToo) {
+  Pipe(1, {{"SET", "a:1", "v"}, {"SET", "a:2", "v"}});
+  Edit({{}, false, topology::Merge::kLoose});
+  s_.RunFor(seconds(3));  // The hold waits for the standbys.
+  ASSERT_EQ(Present().committed_moves, 0U);
+  EXPECT_EQ(Say(2, {"DBSIZE"}), ":2\r\n");
+  EXPECT_EQ(ElementsOfReply(Say(2, {"KEYS", "*"})).size(), 2U);
+  EXPECT_THAT(Pipe(2, {{"FLUSHDB"}, {"SET", "a:3", "v"}}), ElementsAre("+OK\r\n", "+OK\r\n"));
+  EXPECT_TRUE(AwaitEnd());
+  EXPECT_EQ(Say(3, {"KEYS", "*"}), "*1\r\n" + Text("a:3"));
+}
+
+TEST_F(KeyMovesTest, AWriteOfAnEarlierTermOrToAServedKeyIsRefused) {
+  s_.CutRegions(3, 1);
+  s_.CutRegions(3, 2);
+  Edit(WithB(Place::kMerged));
+  s_.RunFor(seconds(2));
+  const auto write = [this](const Bytes& key, std::uint64_t term) {
+    api::Transact step = redis::TransactOf("local", {.commands = {{"SET", key, "v"}}});
+    step.options.move_term = term;
+    return s_.Ask(Scenario::Node(1, 1), api::KeyCommand(api::WriteCommand(step))).message;
+  };
+  const std::uint64_t term = Present().key_move.value().term;
+  EXPECT_THAT(write("b:1", term - 1), HasSubstr("another term"));
+  EXPECT_THAT(write("a:1", term), HasSubstr("no key that is served"));
+  EXPECT_EQ(write("b:1", term), "");
+}
+
+}  // namespace
+}  // namespace meridian::sim
