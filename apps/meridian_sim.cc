@@ -132,7 +132,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"forget-changes", sim::Plant::kForgetChanges},
     {"hide-restarts", sim::Plant::kHideRestarts},
     {"skip-drain", sim::Plant::kSkipDrain},
-    {"confirm-early", sim::Plant::kConfirmEarly},
+    {"confirm-unheard", sim::Plant::kConfirmUnheard},
 };
 
 constexpr const char* kFooter =

@@ -1,7 +1,7 @@
 // How an edit of the file moves keys between the namespaces of a Redis database.
 //
 //     the file has other routes    copying    the former routes serve, and the keys are copied
-//     the copies keep up           holding    commands on the moving keys wait, and the rest is copied
+//     the copies keep up           holding    commands on those keys wait, and the rest is copied
 //     that has taken too long      copying    again
 //     all regions have all         erasing    the new routes serve, and the old copies are erased
 //     they are erased                         the move is over

@@ -57,7 +57,7 @@ TEST(PlantedBugsInMovesTest, ACommitBeforeTheRegionsHaveDrainedIsFound) {
 }
 
 TEST(PlantedBugsInMovesTest, ACommitBeforeAllNodesHoldIsFound) {
-  EXPECT_TRUE(IsFoundByMoves(Plant::kConfirmEarly, 1));
+  EXPECT_TRUE(IsFoundByMoves(Plant::kConfirmUnheard, 1));
 }
 
 }  // namespace

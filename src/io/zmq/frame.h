@@ -1,7 +1,7 @@
 // What one ZeroMQ message holds: many messages of one turn, behind one header.
 //
-//     peer frame     protocol | kind 1 | speaks | system | view | from | count | (length, body) ... |
-//                    mark, unless it is 0
+//     peer frame     protocol | kind 1 | speaks | system | view | from | count |
+//                    (length, body) ... | mark, unless it is 0
 //     client frame   protocol | kind 2 (requests) or 3 (answers) | speaks | system | epoch |
 //                    count | (request id, length, body) ...
 //     the same with  kind 4 (requests) | speaks | system | access token | epoch | ...

@@ -168,7 +168,7 @@ class MoveRun {
 
 bool IsOfMoves(Plant plant) {
   return plant == Plant::kForgetChanges || plant == Plant::kHideRestarts ||
-         plant == Plant::kSkipDrain || plant == Plant::kConfirmEarly;
+         plant == Plant::kSkipDrain || plant == Plant::kConfirmUnheard;
 }
 
 RunReport RunMoves(std::uint64_t seed, const RunOptions& options) {

@@ -28,7 +28,7 @@ Bytes SkipDrain(const Bytes& body) {
   return WithMoveReport(body, [](local::KeyMoveReport& report) { report.seen.clear(); });
 }
 
-Bytes ConfirmEarly(const Bytes& body) {
+Bytes ConfirmUnheard(const Bytes& body) {
   return WithMoveReport(body, [](local::KeyMoveReport& report) { report.hindrance.clear(); });
 }
 
