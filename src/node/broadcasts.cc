@@ -100,10 +100,20 @@ void Broadcasts::Begin(Moment now, RequestTag tag, api::Broadcast command) {
   SendFound(now);
 }
 
+void Broadcasts::SendToPeers(const Bytes& message) {
+  for (const ProcessId process : Listeners()) {
+    if (process != ring_.self()) turn_.Send(process, message);
+  }
+}
+
 void Broadcasts::SendFound(Moment now) {
   for (DependencyFinder::Outgoing& found : finder_.Advance(now.monotonic)) {
     if (!found.dependencies.is_cumulative) {
       Send(now, std::move(found));
+    } else if (found.placement == PlacementId{}) {
+      local::Publication beat = RegionalPublication(ring_.self(), last_id_, std::nullopt);
+      beat.dependencies = std::move(found.dependencies);
+      SendToPeers(Pack(beat));
     } else if (found.is_complete) {
       publications_.Repeat(now.monotonic, found.placement, std::move(found.dependencies));
     }
@@ -165,13 +175,43 @@ void Broadcasts::Announce(Moment now, NamespaceId space, Bytes body, Bytes log_e
   }
 }
 
-void Broadcasts::OnPublication(Moment now, local::Publication publication) {
+// A peer's message never waits, because a majority has its writes. But nearest reads must know
+// them.
+bool Broadcasts::FollowPeer(Moment now, const local::Publication& publication) {
+  const ProcessId peer = publication.origin;
   const Publications::Verdict verdict = publications_.Receive(now.monotonic, publication);
-  const bool is_regional = publication.origin.region == ring_.self().region;
-  if (verdict.has_gap) TellOfGap(is_regional ? api::kLostNotice : api::kMissedNotice);
+  if (verdict.has_gap) TellOfGap(api::kLostNotice);
+  if (verdict.missed_until != 0) {
+    auto& until = missed_of_peers_[peer];
+    until = std::max(until, {publication.start, verdict.missed_until});
+  }
+  const local::Dependencies& dependencies = publication.dependencies;
+  heard_.Note(dependencies);
+  const auto missed = missed_of_peers_.find(peer);
+  if (missed == missed_of_peers_.end()) return verdict.is_new;
+  if (dependencies.is_cumulative &&
+      std::pair(publication.start, publication.number) >= missed->second) {
+    missed_of_peers_.erase(missed);
+    heard_.EndDoubt(peer);
+    return verdict.is_new;
+  }
+  const bool was_doubted = heard_.Doubts(peer);
+  if (!dependencies.placements.empty()) heard_.Doubt(peer);
+  // Each beat repeats the request.
+  if (was_doubted ? !publication.body : heard_.Doubts(peer))
+    turn_.Send(peer, Pack(local::ResendRequest{peer, {}, missed->second.second}));
+  return verdict.is_new;
+}
+
+void Broadcasts::OnPublication(Moment now, local::Publication publication) {
+  if (publication.origin.region == ring_.self().region) {
+    if (FollowPeer(now, publication)) Deliver(now, std::move(publication));
+    return;
+  }
+  const Publications::Verdict verdict = publications_.Receive(now.monotonic, publication);
+  if (verdict.has_gap) TellOfGap(api::kMissedNotice);
   if (!verdict.is_new) publication.body.reset();
-  is_regional ? Deliver(now, std::move(publication))
-              : held_.Add(now, std::move(publication), verdict.missed_until);
+  held_.Add(now, std::move(publication), verdict.missed_until);
 }
 
 void Broadcasts::Deliver(Moment now, local::Publication publication) {
@@ -193,11 +233,10 @@ void Broadcasts::OnCounts(Moment now, const local::SubscriberCounts& counts) {
     publications_.SendToGateway(now.monotonic, Pack(*request));
 }
 
-void Broadcasts::OnResendRequest(Moment now, const local::ResendRequest& request) {
-  if (request.placement == PlacementId{}) return own_.OnResendRequest(request.number);
-  if (!publications_.LeavesRegion(request.placement) ||
-      publications_.HasJustRepeated(now.monotonic, request.placement, request.number)) {
-    return;
+void Broadcasts::OnResendRequest(Moment now, ProcessId from, const local::ResendRequest& request) {
+  if (from.role == Role::kGateway) {
+    if (request.placement == PlacementId{}) return own_.OnResendRequest(request.number);
+    if (publications_.HasJustRepeated(now.monotonic, request.placement, request.number)) return;
   }
   finder_.AddCumulative(request.placement);
   SendFound(now);
@@ -232,9 +271,9 @@ void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
 }
 
 void Broadcasts::OnNotify(Moment now, ProcessId from, local::Notify message) {
-  const local::Publication numbered = RegionalPublication(from, message.id, Bytes());
-  if (publications_.Receive(now.monotonic, numbered).has_gap) TellOfGap(api::kLostNotice);
-  heard_.Note(message.dependencies);
+  local::Publication numbered = RegionalPublication(from, message.id, Bytes());
+  numbered.dependencies = std::move(message.dependencies);
+  FollowPeer(now, numbered);
   TellOwnServer(now, {from, message.id}, std::move(message.body));
 }
 
@@ -272,10 +311,7 @@ void Broadcasts::Tick(Moment now) {
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     askers_.erase(id);
     if (id == last_id_) {
-      const Bytes beat = Pack(RegionalPublication(ring_.self(), id, std::nullopt));
-      for (const ProcessId process : Listeners()) {
-        if (process != ring_.self()) turn_.Send(process, beat);
-      }
+      SendToPeers(Pack(RegionalPublication(ring_.self(), id, std::nullopt)));
       timers_.Arm(now.monotonic + kPatience, id);
     }
     auto told = told_.extract(id);

@@ -57,7 +57,7 @@ class Broadcasts final : public local::Part {
   void OnSubscribers(const api::ChangeSubscribers& command) { own_.Change(command.changes); }
   void OnSeen(Moment now, NodeId from, const local::SeenAnswer& answer);
   void OnCounts(Moment now, const local::SubscriberCounts& counts);
-  void OnResendRequest(Moment now, const local::ResendRequest& request);
+  void OnResendRequest(Moment now, ProcessId from, const local::ResendRequest& request);
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
@@ -85,6 +85,9 @@ class Broadcasts final : public local::Part {
   void Send(Moment now, DependencyFinder::Outgoing outgoing);
   void Reply(Told told);
   void Deliver(Moment now, local::Publication publication);
+  void SendToPeers(const Bytes& message);
+  // Takes what a node of this region has numbered, and returns whether it has a new body.
+  bool FollowPeer(Moment now, const local::Publication& publication);
   void TellOfGap(ByteView notice);
   void TellOfLoss(Moment now);
   void TellOwnServer(Moment now, Asker asker, Bytes body);
@@ -99,6 +102,8 @@ class Broadcasts final : public local::Part {
   HeldPublications held_;
   OwnSubscribers own_;
   RemoteSubscribers remote_;
+  // The dependencies of these peers' messages are unknown up to that start and number.
+  std::map<ProcessId, std::pair<std::uint64_t, std::uint64_t>> missed_of_peers_;
   std::uint64_t last_id_ = 0;      // of broadcasts
   std::uint64_t last_notice_ = 0;  // never leaves this process
   std::map<std::uint64_t, Told> told_;

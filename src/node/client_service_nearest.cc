@@ -54,7 +54,7 @@ bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& reques
     ++nearest_passed_on_;
     if (!request.list->IsPrimary(Self()))
       request.needs = own_writes_.NeedsOf(request.partition, waiting.noted.value().slot);
-    if (request.needs) heard_writes_.AddTo(request.partition, *request.needs);
+    heard_writes_.AddTo(request.partition, request.needs);
   }
   return outcome != Outcome::kGivenUp;
 }

@@ -177,7 +177,7 @@ void PubSubWorkload::Judge() {
   for (const Read& read : reads_) {
     if (!writes_[read.write].is_acknowledged) continue;
     const ProcessId origin = messages_[read.message].node;
-    confirmed_ += read.has_found && origin.region != read.node.region ? 1 : 0;
+    if (read.has_found && origin.region != read.node.region) ++confirmed_;
     if (read.has_found) continue;
     violations_.Add("overtaken: after message " + std::to_string(read.message) + " of " +
                     ToString(origin) + (read.is_nearest ? ", a nearest" : ", an ordered") +

@@ -54,6 +54,16 @@ class PubSubScheduleTest : public testing::Test {
     s_.RunFor(after);
     return std::exchange(heard_[In(region)], {});
   }
+  // The third nodes of regions 1 and 2 are not the first primaries of this key.
+  Bytes KeyOfAnotherSequencer() {
+    const auto is_led_by_third = [&](std::uint16_t region, const Bytes& key) {
+      const topology::Ring& ring = s_.cluster().ring({region});
+      return ring.ListOf(ring.PartitionOfToken({1}, TokenOf({2}, key)))->nodes[0] == NodeId{3};
+    };
+    Bytes key = "k";
+    while (is_led_by_third(1, key) || is_led_by_third(2, key)) key += 'k';
+    return key;
+  }
   void DelayRows(const Bytes& value, Duration by) { s_.cluster().Delay(value, s_.now() + by); }
   void LoseIf(std::function<bool(const Message&)> is_lost) {
     s_.cluster().network().SetRewrite([is_lost = std::move(is_lost)](const Message& message) {
@@ -111,9 +121,10 @@ TEST_F(PubSubScheduleTest, MessagesOfScriptsTransactionsAndOtherDatabasesWaitToo
             {"SET", "b", "1"},
             {"PUBLISH", "news", "m"}}}) {
     DelayRows("expensive", seconds(3));
-    TalkTo(In(1)).Send(commands);
+    SCOPED_TRACE(testing::PrintToString(TalkTo(In(1)).Send(commands)));
     EXPECT_THAT(HeardIn(2), IsEmpty());
-    EXPECT_THAT(HeardIn(2, seconds(9)), ElementsAre("m"));
+    EXPECT_THAT(HeardIn(2, seconds(9)), ElementsAre("m"))
+        << TalkTo(In(2)).Say("GET a") << testing::PrintToString(HeardIn(2, seconds(9)));
   }
 }
 
@@ -165,9 +176,7 @@ TEST_F(PubSubScheduleTest, ANearestReadAfterAMessageSkipsACopyThatLags) {
            ThreeReplicas::Is<local::VoteCall, local::Decided, local::Replicate, local::CatchUpRows>(
                message);
   });
-  Bytes key = "k";
-  while (s_.PrimariesOf(1, key, "last")[0] == In(1) || s_.PrimariesOf(2, key, "last")[0] == In(2))
-    key += 'k';
+  const Bytes key = KeyOfAnotherSequencer();
   RedisTalk writer = TalkTo(Scenario::Node(1, 1));
   const auto read_in = [&](std::uint16_t region) {
     return TalkTo(In(region)).Say("MERIDIAN.READS nearest, GET " + key);
@@ -178,6 +187,24 @@ TEST_F(PubSubScheduleTest, ANearestReadAfterAMessageSkipsACopyThatLags) {
   writer.Say("PUBLISH news 1");
   EXPECT_THAT(HeardIn(2), ElementsAre("1"));
   EXPECT_EQ(read_in(1) + ' ' + read_in(2), "OK new OK new");
+}
+
+TEST_F(PubSubScheduleTest, ANearestReadAlsoKnowsTheWritesOfAPeersLostMessage) {
+  bool is_lost = true;
+  LoseIf([&](const Message& message) {
+    return message.to == In(1) &&
+           ((is_lost && ThreeReplicas::Is<local::Notify>(message)) ||
+            ThreeReplicas::Is<local::VoteCall, local::Decided, local::Replicate,
+                              local::CatchUpRows>(message));
+  });
+  const Bytes key = KeyOfAnotherSequencer();
+  RedisTalk writer = TalkTo(Scenario::Node(1, 1));
+  writer.Say("SET " + key + " new, PUBLISH news 1");
+  is_lost = false;
+  EXPECT_EQ(TalkTo(In(1)).Say("MERIDIAN.READS nearest, GET " + key), "OK nil");
+  writer.Say("PUBLISH news 2");
+  EXPECT_THAT(HeardIn(1), ElementsAre("2"));
+  EXPECT_EQ(TalkTo(In(1)).Say("MERIDIAN.READS nearest, GET " + key), "OK new");
 }
 
 TEST_F(PubSubScheduleTest, ANearestReadAfterAMessageSkipsAStandbyThatLags) {
@@ -292,7 +319,7 @@ TEST_F(PubSubBesideThePreviousReleaseTest, NothingNewIsSentUntilTheUpgradeIsFina
             message) ||
         (publication && !publication->dependencies.empty()) ||
         (notify && !notify->dependencies.empty()) || body.ends_with("last");
-    counted_ += is_new ? 1 : 0;
+    if (is_new) ++counted_;
     return false;
   });
   Subscribe(In(2), {api::Topic::kChannel, "news", "last"});

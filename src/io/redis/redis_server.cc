@@ -154,7 +154,7 @@ struct Poll {
   Finding all;
 
   void Add(const Finding& finding) {
-    Merge(finding, all);
+    meridian::redis::Merge(finding, all);
     if (--awaited == 0) AnswerNotice(serve, notice, Encode(all));
   }
 };

@@ -19,7 +19,7 @@ void DependencyFinder::Add(RequestTag tag, api::Broadcast broadcast, PlacementId
   for (const auto& [name, partitions] : earlier.merged) {
     const topology::Namespace* const space = ring_.topology().FindNamespace(name);
     if (space == nullptr || ring_.topology().HomeOf(*space) != nullptr) continue;
-    if (ring_.LeavesRegion(space->placement)) placements.insert(space->placement);
+    placements.insert(space->placement);
     for (const PartitionId partition : partitions) {
       if (partition.value < ring_.topology().partitions())
         keys.insert({space->placement, partition});
@@ -28,7 +28,8 @@ void DependencyFinder::Add(RequestTag tag, api::Broadcast broadcast, PlacementId
   dependencies.placements.assign(placements.begin(), placements.end());
   for (const crdt::PartitionKey key : keys) {
     dependencies.dots.push_back({key, {}});
-    if (placements.contains(key.placement)) named_[placement].insert(key);
+    named_[{}].insert(key);
+    if (ring_.LeavesRegion(key.placement)) named_[placement].insert(key);
   }
   waiting_.push_back({tag, std::move(broadcast), placement, std::move(dependencies)});
 }
@@ -61,10 +62,15 @@ void DependencyFinder::EndRound(std::vector<Outgoing>& due) {
   for (; in_round_ != 0; --in_round_, waiting_.pop_front()) {
     Outgoing& first = due.emplace_back(std::move(waiting_.front()));
     for (auto& [key, dots] : first.dependencies.dots) {
-      dots = poll_.Union(key);
-      if (!poll_.HasMajority(key) && ring_.LeavesRegion(key.placement)) first.is_complete = false;
+      if (poll_.HasMajority(key)) {
+        dots = poll_.Union(key);
+      } else if (ring_.LeavesRegion(key.placement)) {
+        first.is_complete = false;
+      }
     }
-    std::erase_if(first.dependencies.dots, [](const auto& one) { return one.seen.empty(); });
+    std::erase_if(first.dependencies.dots, [this](const crdt::PartitionSeen& one) {
+      return one.seen.empty() && poll_.HasMajority(one.key);
+    });
     if (first.dependencies.is_cumulative) cumulating_.erase(first.placement);
   }
 }

@@ -25,7 +25,8 @@ class DependencyFinder {
     api::Broadcast broadcast{};  // It is empty if the dependencies are cumulative.
     PlacementId placement{};     // It is published to this one's regions, or with 0 only here.
     local::Dependencies dependencies{};
-    bool is_complete = true;  // Otherwise some partition had no majority.
+    // A partition without a majority has no dots. This is false if other regions hold such a one.
+    bool is_complete = true;
   };
 
   // Both must outlive this object. `start` differs at each start of the process.
@@ -33,8 +34,8 @@ class DependencyFinder {
       : ring_(replica.ring()), poll_(replica, liveness, local::SeenKind::kOwnWrites, start) {}
 
   void Add(RequestTag tag, api::Broadcast broadcast, PlacementId placement);
-  // Looks anew at all partitions that the placement's publications have named, unless that is under
-  // way.
+  // Looks anew at all partitions that the placement's publications have named, or with 0 any
+  // message, unless that is under way.
   void AddCumulative(PlacementId placement);
   bool OnAnswer(NodeId from, const local::SeenAnswer& answer) {
     return poll_.OnAnswer(from, answer);

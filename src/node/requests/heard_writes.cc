@@ -6,13 +6,24 @@
 namespace meridian::node {
 
 void HeardWrites::Note(const local::Dependencies& dependencies) {
-  for (const auto& [key, dots] : dependencies.dots) periods_[0].dots[key].Merge(dots);
+  for (const auto& [key, dots] : dependencies.dots) {
+    if (dots.empty()) periods_[0].unknown.insert(key);
+    periods_[0].dots[key].Merge(dots);
+  }
   for (const api::HomePosition& end : dependencies.homes) {
     const Result<homelog::Position> position = Decode<homelog::Position>(end.position);
     if (!position) continue;
     homelog::Position& known = periods_[0].homes[end.placement];
     known = std::max(known, *position);
   }
+}
+
+void HeardWrites::EndDoubt(ProcessId peer) {
+  for (Period& period : periods_) period.doubted.erase(peer);
+}
+
+bool HeardWrites::Doubts(ProcessId peer) const {
+  return periods_[0].doubted.contains(peer) || periods_[1].doubted.contains(peer);
 }
 
 void HeardWrites::Tick(Instant now) {
@@ -25,14 +36,16 @@ void HeardWrites::Tick(Instant now) {
 bool HeardWrites::AreAmong(crdt::PartitionKey partition, const crdt::SeenVector& seen) const {
   return std::ranges::all_of(periods_, [&](const Period& period) {
     const auto heard = period.dots.find(partition);
-    return heard == period.dots.end() || seen.Covers(heard->second);
+    return period.Knows(partition) && (heard == period.dots.end() || seen.Covers(heard->second));
   });
 }
 
-void HeardWrites::AddTo(crdt::PartitionKey partition, crdt::SeenVector& needs) const {
+void HeardWrites::AddTo(crdt::PartitionKey partition,
+                        std::optional<crdt::SeenVector>& needs) const {
   for (const Period& period : periods_) {
     const auto heard = period.dots.find(partition);
-    if (heard != period.dots.end()) needs.Merge(heard->second);
+    if (!period.Knows(partition)) needs.reset();
+    if (needs && heard != period.dots.end()) needs->Merge(heard->second);
   }
 }
 

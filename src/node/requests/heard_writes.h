@@ -8,6 +8,8 @@
 
 #include <array>
 #include <map>
+#include <optional>
+#include <set>
 
 #include "homelog/entry.h"
 #include "local/messages/notice_messages.h"
@@ -17,10 +19,15 @@ namespace meridian::node {
 class HeardWrites {
  public:
   void Note(const local::Dependencies& dependencies);
+  // Between these two, writes that this peer has named are unknown, so no copy may answer alone.
+  void Doubt(ProcessId peer) { periods_[0].doubted.insert(peer); }
+  void EndDoubt(ProcessId peer);
+  bool Doubts(ProcessId peer) const;
   void Tick(Instant now);
 
   bool AreAmong(crdt::PartitionKey partition, const crdt::SeenVector& seen) const;
-  void AddTo(crdt::PartitionKey partition, crdt::SeenVector& needs) const;
+  // Resets `needs` if the writes are unknown.
+  void AddTo(crdt::PartitionKey partition, std::optional<crdt::SeenVector>& needs) const;
   // `needs` is an encoded position in that home's log, or empty.
   void Raise(PlacementId home, Bytes& needs) const;
   bool has_homes() const { return !periods_[0].homes.empty() || !periods_[1].homes.empty(); }
@@ -29,6 +36,10 @@ class HeardWrites {
   struct Period {
     std::map<crdt::PartitionKey, crdt::SeenVector> dots;
     std::map<PlacementId, homelog::Position> homes;
+    std::set<crdt::PartitionKey> unknown;
+    std::set<ProcessId> doubted;
+
+    bool Knows(crdt::PartitionKey key) const { return doubted.empty() && !unknown.contains(key); }
   };
 
   std::array<Period, 2> periods_;  // The present one is the first.
