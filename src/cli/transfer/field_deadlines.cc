@@ -26,7 +26,7 @@ Result<Done> FieldDeadlines::Read(std::uint32_t database, std::vector<TimedEntri
     for (const TimedEntries::Entry& field : key.entries) commands.back().push_back(field.name);
   }
   const std::int64_t origin_ms = OriginMs();
-  const Result<std::vector<ParsedReply>> replies = store_.Ask(database, commands);
+  const Result<std::vector<ParsedReply>> replies = store_.AskInAnyOrder(database, commands, {});
   if (!replies) return replies.failure();
   for (std::size_t i = 0; i < hashes.size(); ++i) {
     const ParsedReply& reply = (*replies)[i];
@@ -57,7 +57,7 @@ Result<Done> FieldDeadlines::Write(std::uint32_t database, std::vector<TimedEntr
       owners.push_back(&key);
     }
   }
-  const Result<std::vector<ParsedReply>> replies = store_.Ask(database, commands);
+  const Result<std::vector<ParsedReply>> replies = store_.AskInAnyOrder(database, commands, {});
   if (!replies) return replies.failure();
   for (std::size_t i = 0; i < owners.size(); ++i) {
     if ((*replies)[i].IsError()) owners[i]->refusal = (*replies)[i].text;

@@ -7,7 +7,7 @@
 namespace meridian::cli {
 namespace {
 
-constexpr std::size_t kDueKeysAtOnce = 500;
+constexpr std::size_t kDueKeysLeast = 500;
 constexpr std::size_t kCollectedKeysMax = 5'000'000;
 constexpr Duration kBetweenRetries = std::chrono::seconds(5);
 
@@ -75,6 +75,10 @@ Result<Done> Follower::BeginScan() {
   return mirror_.BeginScan(*refreshed);
 }
 
+std::size_t Follower::KeysAtOnce() const {
+  return std::max(kDueKeysLeast, mirror_.keys_of_a_batch());
+}
+
 void Follower::Collect() {
   if (!is_tracking_ || needs_scan_) return;
   if (!watch_.Collect(collected_))
@@ -84,14 +88,14 @@ void Follower::Collect() {
 
 Result<Done> Follower::SyncSomeDue() {
   std::vector<Bytes> keys;
-  while (!due_.empty() && keys.size() < kDueKeysAtOnce)
+  while (!due_.empty() && keys.size() < KeysAtOnce())
     keys.push_back(std::move(due_.extract(due_.begin()).value()));
   return mirror_.SyncEverywhere(std::move(keys));
 }
 
 Result<Done> Follower::RecheckSomeStreams() {
   const auto first =
-      unchecked_.end() - static_cast<std::ptrdiff_t>(std::min(unchecked_.size(), kDueKeysAtOnce));
+      unchecked_.end() - static_cast<std::ptrdiff_t>(std::min(unchecked_.size(), KeysAtOnce()));
   const std::vector<Mirror::KeyName> streams(first, unchecked_.end());
   unchecked_.erase(first, unchecked_.end());
   return mirror_.RecheckStreams(streams);
@@ -101,7 +105,7 @@ Result<Done> Follower::EndRound() {
   is_in_round_ = false;
   if (mirror_.problem_count() != 0 && clock_().monotonic >= next_retry_) {
     next_retry_ = clock_().monotonic + kBetweenRetries;
-    if (const Result<Done> retried = mirror_.RetryProblems(kDueKeysAtOnce); !retried)
+    if (const Result<Done> retried = mirror_.RetryProblems(KeysAtOnce()); !retried)
       return retried.failure();
     if (mirror_.problems().empty() && mirror_.problem_count() != 0)
       WantScan("too many keys had problems");

@@ -48,6 +48,7 @@ class Follower {
   Result<Done> SyncSomeDue();
   Result<Done> EndRound();
   Result<Done> RecheckSomeStreams();
+  std::size_t KeysAtOnce() const;
   void Collect();
   void WantScan(std::string reason);
 

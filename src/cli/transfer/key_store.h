@@ -43,6 +43,49 @@ inline bool IsPermanent(const Error& error) {
   return error.code == ErrorCode::kInvalidArgument || error.code == ErrorCode::kCorrupt;
 }
 
+// The key is the second word, or the third behind a subcommand.
+inline ByteView KeyOf(const CommandWords& words) {
+  return words[words[0] == "XINFO" || words[0] == "XGROUP" ? 2 : 1];
+}
+
+inline std::size_t BytesOf(const CommandWords& words) {
+  std::size_t bytes = 0;
+  for (const Bytes& word : words) bytes += word.size();
+  return bytes;
+}
+
+// This is about what it takes in memory.
+inline std::size_t BytesOf(const ParsedReply& reply) {
+  std::size_t bytes = sizeof reply + reply.text.size();
+  for (const ParsedReply& part : reply.list) bytes += BytesOf(part);
+  return bytes;
+}
+
+// The terms of commands that do not depend on each other.
+struct AnyOrder {
+  std::size_t reply_bytes_expected = 0;
+  // Once it has so much, a store may leave the other replies unread. That suits only reads.
+  std::size_t reply_bytes_max = SIZE_MAX;
+};
+
+// No error of a server has a number.
+inline ParsedReply UnreadReply() {
+  return {.kind = ParsedReply::Kind::kError, .number = 1};
+}
+inline bool IsUnread(const ParsedReply& reply) {
+  return reply.IsError() && reply.number != 0;
+}
+
+// What the namespace of one key is like. Those of a database may differ.
+struct KeySpace {
+  // If so, it has neither lists nor streams, and a key can have further types beside the one that
+  // TYPE reports.
+  bool is_merged = false;
+  ByteView prefix{};  // A name that begins so is in the same namespace.
+  ByteView name{};    // Only a region tells this.
+};
+using KeySpaces = std::function<KeySpace(std::uint32_t database, ByteView key)>;
+
 // Some fields of a hash or members of a set, with the deadlines that they have of their own.
 struct TimedEntries {
   struct Entry {
@@ -72,10 +115,14 @@ class KeyStore {
  public:
   virtual ~KeyStore() = default;
 
-  // The second word of each command is its key, or the third behind a subcommand. Commands on one
-  // key run in order, and the whole list may run more than once.
+  // Each command has a KeyOf. Those of one key run in order, and the list may run more than once.
   virtual Result<std::vector<ParsedReply>> Ask(std::uint32_t database,
                                                const std::vector<CommandWords>& commands) = 0;
+  virtual Result<std::vector<ParsedReply>> AskInAnyOrder(std::uint32_t database,
+                                                         const std::vector<CommandWords>& commands,
+                                                         const AnyOrder& /*terms*/) {
+    return Ask(database, commands);
+  }
   virtual Result<KeyPageOfStore> Scan(std::uint32_t database, std::size_t shard,
                                       const Bytes& cursor, const Bytes& pattern) = 0;
   virtual Result<StoreState> Inspect() = 0;
@@ -84,12 +131,13 @@ class KeyStore {
   // Whether it tells when a key expires, by a clock that agrees with ours. Otherwise only the time
   // that is left is used.
   virtual bool has_exact_deadlines() const = 0;
-  // It is null if no field or member can have a TTL of its own.
-  virtual EntryDeadlines* entry_deadlines(std::uint32_t /*database*/) { return nullptr; }
-  // Whether a key can have further types beside the one that TYPE reports.
-  virtual bool has_mixed_keys(std::uint32_t /*database*/) const { return false; }
-  // Whether it is known to have neither lists nor streams.
-  virtual bool lacks_sequences(std::uint32_t /*database*/) const { return false; }
+  // It is null if no field or member of that key can have a TTL of its own.
+  virtual EntryDeadlines* entry_deadlines(std::uint32_t /*database*/, ByteView /*key*/) {
+    return nullptr;
+  }
+  virtual KeySpace SpaceOf(std::uint32_t /*database*/, ByteView /*key*/) const { return {}; }
+  // Whether some of its keys may be in a home, so that each round trip may cross the WAN.
+  virtual bool IsDistant(std::uint32_t /*database*/) const { return false; }
 };
 
 // Tells which keys of a store are written, but not in which database.

@@ -13,7 +13,6 @@
 namespace meridian::cli {
 namespace {
 
-constexpr std::size_t kKeysSyncedTogether = 128;
 // Deadlines that are derived from the time left may differ by so much, and still count as equal.
 constexpr std::int64_t kDeadlineSlackMs = 2000;
 
@@ -30,14 +29,13 @@ bool AreClose(const std::optional<std::int64_t>& one, const std::optional<std::i
 class KeySync {
  public:
   KeySync(SyncSide source, SyncSide target, SyncMode mode, const TransferClock& clock)
-      : source_(source, "the source"),
-        target_(target, "the target"),
-        own_(target.own),
-        target_database_(target.database),
+      : source_(source, "the source", clock),
+        target_(target, "the target", clock),
         mode_(mode),
         clock_(clock) {}
 
   Result<Done> Run(std::span<const Bytes> keys, std::vector<KeyOutcome>& outcomes) {
+    jobs_.reserve(keys.size());
     for (const Bytes& key : keys) jobs_.push_back({key});
     for (const auto stage :
          {&KeySync::Describe, &KeySync::MatchTypes, &KeySync::FindOtherTypes, &KeySync::SyncStrings,
@@ -55,23 +53,26 @@ class KeySync {
     return Done{};
   }
 
+  std::size_t reply_bytes() const { return source_.reply_bytes() + target_.reply_bytes(); }
+
  private:
   std::int64_t NowMs() const { return static_cast<std::int64_t>(EpochMilliseconds(clock_().wall)); }
 
-  Result<Done> RunBoth() {
-    const Result<Done> read = source_.Run();
-    return read ? target_.Run() : read;
+  Result<Done> ReadBoth() {
+    const Result<Done> read = source_.Read();
+    return read ? target_.Read() : read;
   }
 
   bool IsForeign(const SyncJob& job) const {
-    return own_ != nullptr && job.target_existed && !own_->Contains(target_database_, job.key);
+    return job.target_existed && !target_.side().Owns(job.key);
   }
 
   // It requires that the target has no such key, or one that is equal to the source's.
   void NoteOwner(const SyncJob& job) {
-    if (own_ == nullptr) return;
-    if (job.outcome.is_in_source) return own_->Add(target_database_, job.key);
-    own_->Remove(target_database_, job.key);
+    const SyncSide& side = target_.side();
+    if (side.own == nullptr) return;
+    if (job.outcome.is_in_source) return side.own->Add(side.database, job.key);
+    side.own->Remove(side.database, job.key);
   }
 
   // Notes a difference, and returns whether it may be mended.
@@ -89,30 +90,44 @@ class KeySync {
     return job.is_open = false;
   }
 
-  void AskFacts(SyncRound& round, SyncJob& job, KeyFacts& facts) const {
-    round.Add(job, {"TYPE", job.key}, [&facts](ParsedReply& reply) { facts.type = reply.text; });
-    const std::int64_t from_ms = round.is_exact() ? 0 : NowMs();
+  static void AskDeadline(SyncRound& round, SyncJob& job, KeyFacts& facts) {
     round.Add(job, {round.is_exact() ? "PEXPIRETIME" : "PTTL", job.key},
-              [&facts, from_ms](ParsedReply& reply) {
+              [&facts, &round](ParsedReply& reply) {
                 static constexpr std::int64_t kNoKey = -2;
+                const std::int64_t from_ms = round.origin_ms();
                 if (reply.number == kNoKey) facts.type = "none";
                 if (reply.number >= 0)
                   facts.deadline_ms = from_ms + std::min(reply.number, INT64_MAX - from_ms);
               });
   }
 
+  // A small batch saves a round trip by asking for all deadlines, and a large one saves commands by
+  // asking only for those of keys that exist.
+  Result<Done> ReadFacts(SyncRound& round, KeyFacts SyncJob::*side) {
+    static constexpr std::size_t kKeysOfASmallBatch = 4000;
+    const bool is_small = jobs_.size() <= kKeysOfASmallBatch;
+    for (SyncJob& job : jobs_) {
+      KeyFacts& facts = job.*side;
+      round.Add(job, {"TYPE", job.key}, [&facts](ParsedReply& reply) { facts.type = reply.text; });
+      if (is_small) AskDeadline(round, job, facts);
+    }
+    if (const Result<Done> read = round.Read(); !read) return read.failure();
+    for (SyncJob& job : jobs_) {
+      if (!is_small && (job.*side).Exists()) AskDeadline(round, job, job.*side);
+    }
+    return round.Read();
+  }
+
   Result<Done> Describe() {
-    for (SyncJob& job : jobs_) AskFacts(source_, job, job.from);
-    if (const Result<Done> read = source_.Run(); !read) return read.failure();
-    for (SyncJob& job : jobs_) AskFacts(target_, job, job.to);
-    return target_.Run();
+    const Result<Done> read = ReadFacts(source_, &SyncJob::from);
+    return read ? ReadFacts(target_, &SyncJob::to) : read;
   }
 
   Result<Done> MatchTypes() {
     for (SyncJob& job : jobs_) {
       if (job.is_open) MatchType(job);
     }
-    return target_.Run();
+    return target_.Write();
   }
 
   void MatchType(SyncJob& job) {
@@ -127,7 +142,7 @@ class KeySync {
         std::ranges::find(kCollectionCommands, job.from.type, &CollectionCommands::type);
     if (commands != std::end(kCollectionCommands)) job.commands = commands;
     const bool has_parts =
-        job.commands != nullptr || (job.from.IsSequence() && !target_.lacks_sequences());
+        job.commands != nullptr || (job.from.IsSequence() && !target_.SpaceOf(job.key).is_merged);
     if (job.from.Exists() && job.from.type != "string" && !has_parts) {
       job.outcome.problem = "its type, " + job.from.type + ", is not supported";
       if (job.from.IsSequence())
@@ -155,8 +170,8 @@ class KeySync {
 
   // The type that TYPE reports is copied all the same.
   Result<Done> FindOtherTypes() {
-    if (!source_.has_mixed_keys()) return Done{};
     for (SyncJob& job : jobs_) {
+      if (!source_.SpaceOf(job.key).is_merged) continue;
       const auto probe = [&](ByteView type, const char* command) {
         if (!job.is_open || type == job.from.type) return;
         source_.AddProbe(job, {command, job.key}, [&job, type](ParsedReply& reply) {
@@ -167,18 +182,12 @@ class KeySync {
       probe("string", "GET");
       for (const CollectionCommands& other : kCollectionCommands) probe(other.type, other.size);
     }
-    return source_.Run();
+    return source_.Read();
   }
 
   bool HasSameDeadline(const SyncJob& job) const {
     if (source_.is_exact() && target_.is_exact()) return job.from.deadline_ms == job.to.deadline_ms;
     return AreClose(job.from.deadline_ms, job.to.deadline_ms);
-  }
-
-  // Returns the argument of PXAT and PEXPIREAT, or for an inexact target that of PX and PEXPIRE.
-  Bytes ExpiryWord(std::int64_t deadline_ms) const {
-    return std::to_string(target_.is_exact() ? deadline_ms
-                                             : std::max<std::int64_t>(deadline_ms - NowMs(), 1));
   }
 
   Result<Done> SyncStrings() {
@@ -189,7 +198,7 @@ class KeySync {
       source_.Add(job, {"STRLEN", job.key},
                   [&job](ParsedReply& reply) { job.from.size = reply.number; });
     }
-    Result<Done> done = source_.Run();
+    Result<Done> done = source_.Read();
     for (std::span<SyncJob*> left = strings; done && !left.empty();) {
       std::size_t count = 0;
       for (std::size_t bytes = 0; count < left.size() && bytes < kSyncBytesAtOnce; ++count) {
@@ -203,34 +212,39 @@ class KeySync {
 
   Result<Done> CopyStrings(std::span<SyncJob*> strings) {
     std::vector<ParsedReply> wanted(strings.size());
-    std::vector<ParsedReply> held(strings.size());
+    std::vector<bool> has_value(strings.size());
     for (std::size_t i = 0; i < strings.size(); ++i) {
       SyncJob& job = *strings[i];
       if (!job.is_open) continue;
       source_.Add(job, {"GET", job.key},
                   [&wanted, i](ParsedReply& reply) { wanted[i] = std::move(reply); });
+      source_.Expect(static_cast<std::size_t>(job.from.size));
       if (!job.to.Exists()) continue;
-      target_.Add(job, {"GET", job.key},
-                  [&held, i](ParsedReply& reply) { held[i] = std::move(reply); });
+      target_.Add(job, {"GET", job.key}, [&, i](ParsedReply& held) {
+        has_value[i] = held.kind == wanted[i].kind &&
+                       (held.text == wanted[i].text ||
+                        types::HyperLogLog::AreEqual(held.text, wanted[i].text));
+      });
+      target_.Expect(static_cast<std::size_t>(job.from.size));
     }
-    if (const Result<Done> read = RunBoth(); !read) return read.failure();
+    if (const Result<Done> read = ReadBoth(); !read) return read.failure();
     for (std::size_t i = 0; i < strings.size(); ++i) {
       SyncJob& job = *strings[i];
       if (!std::exchange(job.is_open, false) || wanted[i].kind != ParsedReply::Kind::kText)
         continue;
       job.entries_read = 1;
-      const bool has_value = held[i].kind == wanted[i].kind &&
-                             (held[i].text == wanted[i].text ||
-                              types::HyperLogLog::AreEqual(held[i].text, wanted[i].text));
-      if (has_value && HasSameDeadline(job)) continue;
-      if (!Mends(job, has_value ? "its TTL differs" : "its value differs")) continue;
-      CommandWords set = {"SET", job.key, std::move(wanted[i].text)};
-      if (job.from.deadline_ms)
-        set.insert(set.end(),
-                   {target_.is_exact() ? "PXAT" : "PX", ExpiryWord(*job.from.deadline_ms)});
-      target_.Add(job, std::move(set));
+      if (has_value[i] && HasSameDeadline(job)) continue;
+      if (!Mends(job, has_value[i] ? "its TTL differs" : "its value differs")) continue;
+      CommandWords set = {"SET", job.key};
+      set.push_back(std::move(wanted[i].text));
+      if (job.from.deadline_ms) {
+        set.emplace_back(target_.is_exact() ? "PXAT" : "PX");
+        target_.AddExpiring(job, std::move(set), *job.from.deadline_ms);
+      } else {
+        target_.Add(job, std::move(set));
+      }
     }
-    return target_.Run();
+    return target_.Write();
   }
 
   static void BeginEntries(SyncJob& job) {
@@ -248,16 +262,18 @@ class KeySync {
       if (!is_scanning(job)) continue;
       side.AddPage(
           job, {job.commands->scan, job.key, job.cursor, "COUNT", std::to_string(job.page_entries)},
-          job.page_entries, [&job, scans](ParsedReply& page) { TakeEntries(job, page, scans); });
+          job.page_entries,
+          [this, &job, scans](ParsedReply& page) { TakeEntries(job, page, scans); });
+      side.Expect(job.page_bytes);
     }
-    if (const Result<Done> read = side.Run(); !read) return read.failure();
+    if (const Result<Done> read = side.Read(); !read) return read.failure();
     return scans != 0;
   }
 
-  static void TakeEntries(SyncJob& job, ParsedReply& page, std::size_t scans) {
+  void TakeEntries(SyncJob& job, ParsedReply& page, std::size_t scans) const {
     static constexpr std::size_t kBytesOfAnEntry =
         400;  // This includes its commands and their replies.
-    static constexpr std::size_t kPageEntriesMax = 4000;
+    const std::size_t entries_max = source_.is_distant() || target_.is_distant() ? 16'000 : 4000;
     page.list.resize(2);
     job.cursor = page.list[0].text == "0" ? Bytes() : page.list[0].text;
     ++job.pages;
@@ -273,7 +289,8 @@ class KeySync {
     const std::size_t affordable =
         kSyncBytesAtOnce / scans / (largest + job.key.size() + kBytesOfAnEntry);
     job.page_entries =
-        std::clamp<std::size_t>(affordable, 1, std::min(8 * job.page_entries, kPageEntriesMax));
+        std::clamp<std::size_t>(affordable, 1, std::min(8 * job.page_entries, entries_max));
+    job.page_bytes = job.page_entries * (largest + sizeof page);
   }
 
   static bool IsPresent(const ParsedReply& read) {
@@ -325,6 +342,7 @@ class KeySync {
           kept[i].push_back(std::move(entry));
           continue;
         }
+        target_.Expect(entry.value.size());
         target_.Add(job, {job.commands->read, job.key, entry.name}, [&, i](ParsedReply& read) {
           if (!HoldsEntry(job, entry, read)) kept[i].push_back(std::move(entry));
         });
@@ -348,7 +366,7 @@ class KeySync {
   }
 
   Result<Done> Keep(SyncRound& asked, std::vector<std::vector<SyncEntry>>& kept) {
-    Result<Done> done = asked.Run();
+    Result<Done> done = asked.Read();
     for (std::size_t i = 0; i < jobs_.size(); ++i) jobs_[i].entries = std::move(kept[i]);
     return done;
   }
@@ -398,7 +416,7 @@ class KeySync {
       timed.push_back(&job);
       pages.push_back(std::move(page));
     }
-    if (const Result<Done> written = target_.Run(); !written) return written.failure();
+    if (const Result<Done> written = target_.Write(); !written) return written.failure();
     return target_.RunOnDeadlines(timed, pages, true);
   }
 
@@ -419,7 +437,7 @@ class KeySync {
       target_.Add(job, {job.commands->size, job.key},
                   [&job](ParsedReply& reply) { job.to.size = reply.number; });
     }
-    if (const Result<Done> read = RunBoth(); !read) return read.failure();
+    if (const Result<Done> read = ReadBoth(); !read) return read.failure();
     for (SyncJob& job : jobs_) {
       const bool is_in_doubt = job.has_timed_entries && job.to.Exists();
       if (job.is_open && (job.from.size != job.to.size || is_in_doubt)) BeginEntries(job);
@@ -454,16 +472,14 @@ class KeySync {
       if ((job.commands == nullptr && !job.from.IsSequence()) || !job.from.deadline_ms) continue;
       if (job.is_open && !HasSameDeadline(job)) Mends(job, "its TTL differs");
       if (!job.outcome.has_changed) continue;
-      target_.Add(job, {target_.is_exact() ? "PEXPIREAT" : "PEXPIRE", job.key,
-                        ExpiryWord(*job.from.deadline_ms)});
+      target_.AddExpiring(job, {target_.is_exact() ? "PEXPIREAT" : "PEXPIRE", job.key},
+                          *job.from.deadline_ms);
     }
-    return target_.Run();
+    return target_.Write();
   }
 
   SyncRound source_;
   SyncRound target_;
-  OwnKeys* own_;
-  std::uint32_t target_database_;
   SyncMode mode_;
   const TransferClock& clock_;
   std::vector<SyncJob> jobs_;
@@ -471,15 +487,21 @@ class KeySync {
 
 }  // namespace
 
+bool SyncSide::Owns(ByteView key) const {
+  if (own == nullptr || own->Contains(database, key)) return true;
+  return key.substr(store->SpaceOf(database, key).prefix.size()).starts_with(kTemporaryKeyPrefix);
+}
+
 Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
                                          std::span<const Bytes> keys, SyncMode mode,
-                                         const TransferClock& clock) {
+                                         BatchSize& batch_size, const TransferClock& clock) {
   std::vector<KeyOutcome> outcomes;
   while (!keys.empty()) {
-    const std::size_t count = std::min(keys.size(), kKeysSyncedTogether);
-    const Result<Done> done = KeySync(source, target, mode, clock).Run(keys.first(count), outcomes);
-    if (!done) return done.failure();
-    keys = keys.subspan(count);
+    const std::span<const Bytes> batch = batch_size.Next(keys);
+    KeySync sync(source, target, mode, clock);
+    if (const Result<Done> done = sync.Run(batch, outcomes); !done) return done.failure();
+    batch_size.Note(batch.size(), sync.reply_bytes());
+    keys = keys.subspan(batch.size());
   }
   return outcomes;
 }
@@ -487,8 +509,8 @@ Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
 Result<std::vector<Bytes>> StreamsOutOfStep(SyncSide source, SyncSide target,
                                             std::span<const Bytes> keys,
                                             const TransferClock& clock) {
-  SyncRound from(source, "the source");
-  SyncRound to(target, "the target");
+  SyncRound from(source, "the source", clock);
+  SyncRound to(target, "the target", clock);
   std::vector<SyncJob> jobs;
   jobs.reserve(keys.size());
   SequenceSync::Jobs streams;

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/transfer/batch_size.h"
 #include "cli/transfer/key_store.h"
 #include "cli/transfer/own_keys.h"
 
@@ -25,6 +26,9 @@ enum class SyncMode : std::uint8_t {
 };
 
 struct SyncSide {
+  // Whether it may be changed without consent.
+  bool Owns(ByteView key) const;
+
   KeyStore* store = nullptr;
   std::uint32_t database = 0;
   bool is_followed = false;  // A key that changes while it is read will be synced again.
@@ -39,10 +43,11 @@ struct KeyOutcome {
   bool needs_consent = false;  // It would have been changed, but it is not the copy's own.
 };
 
-// Returns an outcome for each key. The keys must be distinct.
+// Returns an outcome for each key. The keys must be distinct. They should be sorted, because a
+// pipeline waits whenever its writes pass from one namespace to another.
 Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
                                          std::span<const Bytes> keys, SyncMode mode,
-                                         const TransferClock& clock);
+                                         BatchSize& batch_size, const TransferClock& clock);
 
 // Returns those of the streams that are not known to be equal in all but the content of their
 // entries.

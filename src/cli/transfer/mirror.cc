@@ -1,6 +1,7 @@
 #include "cli/transfer/mirror.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/hash.h"
 #include "io/redis/key_patterns.h"
@@ -38,6 +39,48 @@ Result<Done> KeepKeysHeldBy(KeyStore& store, std::uint32_t database, std::vector
 
 }  // namespace
 
+bool Mirror::IsDistant(std::uint32_t database) const {
+  const std::optional<std::uint32_t> at_target = options_.databases.at(database);
+  return source_.IsDistant(database) || (at_target && target_.IsDistant(*at_target));
+}
+
+BatchSize& Mirror::BatchSizeOf(std::uint32_t database) {
+  return batch_sizes_.try_emplace(database, IsDistant(database)).first->second;
+}
+
+std::size_t Mirror::keys_of_a_batch() const {
+  std::size_t keys = 0;
+  for (const auto& [database, size] : batch_sizes_) keys = std::max(keys, size.keys());
+  return keys;
+}
+
+SyncSide Mirror::TargetOf(std::uint32_t database) {
+  return {.store = &target_,
+          .database = options_.databases.at(database).value(),
+          .own = options_.has_consent ? nullptr : &own_};
+}
+
+// Only so many pages are read, because a pattern may match few keys.
+Result<KeyPageOfStore> Mirror::ScanBatch(const ScanPosition& at) {
+  static constexpr std::size_t kPagesOfABatchMax = 64;
+  KeyStore& store = at.is_at_target ? target_ : source_;
+  const std::uint32_t database = at.is_at_target ? TargetOf(at.database).database : at.database;
+  const std::size_t wanted = IsDistant(at.database) ? BatchSizeOf(at.database).keys() : 0;
+  KeyPageOfStore batch{at.cursor, {}};
+  for (std::size_t pages = 0, bytes = 0; pages < kPagesOfABatchMax; ++pages) {
+    Result<KeyPageOfStore> page = store.Scan(database, at.shard, batch.cursor, options_.pattern);
+    if (!page) return page.failure();
+    batch.cursor = std::move(page->cursor);
+    bytes += BytesOf(page->keys);
+    std::ranges::move(page->keys, std::back_inserter(batch.keys));
+    if (batch.cursor == "0" || batch.keys.size() >= wanted || bytes >= BatchSize::kNameBytesMax)
+      break;
+  }
+  std::ranges::sort(batch.keys);
+  batch.keys.erase(std::ranges::unique(batch.keys).begin(), batch.keys.end());
+  return batch;
+}
+
 // A target may be far larger than what is merged into it, so then the source is scanned instead.
 Result<Done> Mirror::AddKeysAtRisk(std::uint32_t database, std::size_t count_max,
                                    std::map<KeyName, std::string>& found) {
@@ -46,16 +89,12 @@ Result<Done> Mirror::AddKeysAtRisk(std::uint32_t database, std::size_t count_max
   if (!has_keys) return has_keys.failure();
   const bool scans_source = options_.ignores_other_keys;
   const std::size_t shards = *has_keys ? (scans_source ? source_state_ : target_state_).shards : 0;
-  for (ScanPosition at; at.shard < shards && found.size() < count_max;
+  for (ScanPosition at{database, !scans_source}; at.shard < shards && found.size() < count_max;
        at.shard += at.cursor == "0" ? 1U : 0U) {
-    Result<KeyPageOfStore> page =
-        scans_source ? source_.Scan(database, at.shard, at.cursor, options_.pattern)
-                     : target_.Scan(at_target, at.shard, at.cursor, options_.pattern);
+    Result<KeyPageOfStore> page = ScanBatch(at);
     if (!page) return page.failure();
     std::vector<Bytes>& keys = page->keys;
-    std::ranges::sort(keys);
-    keys.erase(std::ranges::unique(keys).begin(), keys.end());
-    std::erase_if(keys, [&](const Bytes& key) { return own_.Contains(at_target, key); });
+    std::erase_if(keys, [&](const Bytes& key) { return TargetOf(database).Owns(key); });
     const Result<Done> kept = scans_source ? KeepKeysHeldBy(target_, at_target, keys) : Done{};
     Result<std::vector<KeyOutcome>> outcomes = kept ? SyncInto(database, keys) : kept.failure();
     if (!outcomes) return outcomes.failure();
@@ -83,10 +122,8 @@ Result<std::map<Mirror::KeyName, std::string>> Mirror::KeysAtRisk(std::size_t co
 
 Result<std::vector<KeyOutcome>> Mirror::SyncInto(std::uint32_t database,
                                                  const std::vector<Bytes>& keys) {
-  const SyncSide target{.store = &target_,
-                        .database = options_.databases.at(database).value(),
-                        .own = options_.has_consent ? nullptr : &own_};
-  return SyncKeys({&source_, database, options_.is_followed}, target, keys, options_.mode, clock_);
+  return SyncKeys({&source_, database, options_.is_followed}, TargetOf(database), keys,
+                  options_.mode, BatchSizeOf(database), clock_);
 }
 
 Result<std::set<std::uint32_t>> Mirror::NewlyUsedDatabases() {
@@ -128,8 +165,9 @@ Result<Done> Mirror::GuardAgainstLoss(const StoreState& source) {
       continue;
     std::size_t held = 0;
     std::size_t lost = 0;
-    for (ScanPosition at; at.shard < target_state_.shards; at.shard += at.cursor == "0" ? 1U : 0U) {
-      Result<KeyPageOfStore> page = target_.Scan(*at_target, at.shard, at.cursor, options_.pattern);
+    for (ScanPosition at{database, true}; at.shard < target_state_.shards;
+         at.shard += at.cursor == "0" ? 1U : 0U) {
+      Result<KeyPageOfStore> page = ScanBatch(at);
       const auto missing = page ? KeysMissingInSource(database, page->keys) : page.failure();
       if (!missing) return missing.failure();
       held += page->keys.size();
@@ -254,13 +292,8 @@ Result<std::vector<Bytes>> Mirror::KeysMissingInSource(std::uint32_t database,
 
 Result<Done> Mirror::ScanPage() {
   ScanPosition& at = position_.value();
-  const std::uint32_t scanned =
-      at.is_at_target ? options_.databases.at(at.database).value() : at.database;
-  Result<KeyPageOfStore> page =
-      (at.is_at_target ? target_ : source_).Scan(scanned, at.shard, at.cursor, options_.pattern);
+  Result<KeyPageOfStore> page = ScanBatch(at);
   if (!page) return page.failure();
-  std::ranges::sort(page->keys);
-  page->keys.erase(std::ranges::unique(page->keys).begin(), page->keys.end());
   const Result<std::vector<Bytes>> keys =
       at.is_at_target ? KeysMissingInSource(at.database, page->keys) : page->keys;
   if (!keys) return keys.failure();

@@ -62,7 +62,7 @@ class Mirror {
   bool TargetHas(const KeyName& key);
   // It is empty if the stores do not show whether a cursor is still good.
   std::string ResumeMark() const;
-  // Requires a scan that is under way.
+  // Syncs the next keys, which fill about one batch. Requires a scan that is under way.
   Result<Done> ScanPage();
   // It is empty when no scan is under way.
   const std::optional<ScanPosition>& position() const { return position_; }
@@ -71,6 +71,8 @@ class Mirror {
   Result<std::string> Doubt();
   // Syncs these keys in every database that takes part. Those that do not match are left alone.
   Result<Done> SyncEverywhere(std::vector<Bytes> keys);
+  // So many keys would fill a batch now.
+  std::size_t keys_of_a_batch() const;
   // Syncs those of the streams whose groups or counters differ.
   Result<Done> RecheckStreams(const std::vector<KeyName>& streams);
   // Syncs keys that have a problem once more.
@@ -90,6 +92,11 @@ class Mirror {
 
  private:
   Result<std::set<std::uint32_t>> NewlyUsedDatabases();
+  bool IsDistant(std::uint32_t database) const;
+  BatchSize& BatchSizeOf(std::uint32_t database);
+  SyncSide TargetOf(std::uint32_t database);
+  // Returns the keys from this position on, sorted and distinct.
+  Result<KeyPageOfStore> ScanBatch(const ScanPosition& at);
   // Returns how many of the keys are in the source, and equal now.
   Result<std::size_t> Sync(std::uint32_t database, const std::vector<Bytes>& keys);
   Result<std::vector<Bytes>> KeysMissingInSource(std::uint32_t database, std::vector<Bytes> keys);
@@ -110,6 +117,7 @@ class Mirror {
   std::optional<KeyName> witness_;
   OwnKeys own_;  // It is not kept up once there is consent.
   std::set<std::uint32_t> used_;
+  std::map<std::uint32_t, BatchSize> batch_sizes_;  // These are keyed by the source's database.
   std::optional<ScanPosition> position_;
   std::map<KeyName, std::string> problems_;
   std::set<KeyName> streams_;

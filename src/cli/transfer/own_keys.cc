@@ -8,8 +8,7 @@ namespace meridian::cli {
 
 bool OwnKeys::Contains(std::uint32_t database, ByteView key) const {
   const std::uint64_t hash = HashOf(key, database);
-  return key.starts_with(kTemporaryKeyPrefix) ||
-         std::ranges::binary_search(buckets_[hash % kBuckets], hash);
+  return std::ranges::binary_search(buckets_[hash % kBuckets], hash);
 }
 
 void OwnKeys::Add(std::uint32_t database, ByteView key) {

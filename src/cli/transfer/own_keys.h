@@ -10,7 +10,8 @@
 
 namespace meridian::cli {
 
-// The names of the keys in which lists and streams are built begin with this.
+// The names of the keys in which lists and streams are built have this behind the prefix of their
+// namespace.
 inline constexpr ByteView kTemporaryKeyPrefix = "meridian-copy:";
 
 class OwnKeys {

@@ -48,17 +48,13 @@ void SkipKeysAlreadyMet(const Bytes& cursor, KeyPageOfStore& page) {
 }
 
 std::uint16_t SlotOfCommand(const CommandWords& words) {
-  return SlotOf(words[words[0] == "XINFO" || words[0] == "XGROUP" ? 2 : 1]);
+  return SlotOf(KeyOf(words));
 }
 
 Failure RefusedByStore(const RedisUrl& server, const std::string& command,
                        const ParsedReply& reply) {
   return Fail(ErrorCode::kInvalidArgument,
               ToString(server) + " refuses " + command + ": " + reply.text);
-}
-
-CommandWords ScanCommand(const Bytes& cursor, const Bytes& pattern) {
-  return {"SCAN", cursor, "MATCH", pattern, "COUNT", "500"};
 }
 
 Result<KeyPageOfStore> ScannedPage(const RedisUrl& server, ParsedReply& reply) {
@@ -75,7 +71,10 @@ Result<RedisStore::Replies> RedisStore::UnlessTransient(Result<Replies> replies)
   if (!replies) return replies;
   const auto transient = std::ranges::find_if(*replies, IsTransient);
   if (transient == replies->end()) return replies;
-  if (transient->text.starts_with("ERR")) ++disruptions_;
+  const auto disrupts = [](const ParsedReply& reply) {
+    return IsTransient(reply) && reply.text.starts_with("ERR");
+  };
+  if (std::ranges::any_of(*replies, disrupts)) ++disruptions_;
   return Fail(ErrorCode::kOverloaded, transient->text);
 }
 
@@ -99,6 +98,7 @@ auto RedisStore::Patiently(const Attempt& attempt) -> decltype(attempt()) {
     const Instant now = io::Now().monotonic;
     const bool is_lost = outcome.error().code == ErrorCode::kIo;
     connections_.clear();  // Replies may still be under way on any of them.
+    side_connections_.clear();
     if (std::exchange(may_have_idled, false) && is_lost) {
       const bool has_hung = now - began > kStorePatience;
       if (has_hung && options_.on_wait) options_.on_wait(outcome.error());
@@ -256,7 +256,13 @@ Result<Done> RedisStore::TakeClusterNodes(const RedisUrl& asked, const Bytes& no
 }
 
 Result<RedisLink*> RedisStore::LinkTo(const RedisUrl& server, std::uint32_t database) {
-  Connection& connection = connections_[ToString(server)];
+  return Prepare(connections_[ToString(server)], server, database);
+}
+
+// A standby's copy is sure to have only the writes of the connection that reads it. So a target is
+// never asked for nearest reads.
+Result<RedisLink*> RedisStore::Prepare(Connection& connection, const RedisUrl& server,
+                                       std::uint32_t database) const {
   if (!connection.link) {
     Result<std::unique_ptr<RedisLink>> link = RedisLink::Open(server, options_.tls);
     if (!link) return link.failure();
@@ -270,6 +276,12 @@ Result<RedisLink*> RedisStore::LinkTo(const RedisUrl& server, std::uint32_t data
       return RefusedByStore(server, "SELECT " + select[1], selected->front());
     connection.database = database;
   }
+  if (!options_.is_source && IsDistant(database) && !connection.reads_in_order) {
+    // A release that refuses this has no nearest reads.
+    const Result<Replies> told = connection.link->Ask({{"MERIDIAN.READS", "ORDERED"}});
+    if (!told) return told.failure();
+    connection.reads_in_order = true;
+  }
   return connection.link.get();
 }
 
@@ -279,6 +291,29 @@ Result<RedisStore::Replies> RedisStore::AskServer(const RedisUrl& server, std::u
   Result<Replies> replies = link ? (*link)->Ask(commands) : link.failure();
   if (!replies) connections_.erase(ToString(server));
   return replies;
+}
+
+// Connections that have idled are not used again, because one that a proxy has closed meanwhile
+// would pass for an outage.
+Result<RedisStore::Replies> RedisStore::AskDistant(std::uint32_t database,
+                                                   const Pipelines& pipelines) {
+  static constexpr Duration kSideConnectionsIdleMax = std::chrono::seconds(5);
+  const RedisUrl& server = shards_.front();
+  side_connections_.resize(kPipelinesMax - 1);
+  for (Connection& connection : side_connections_) {
+    if (io::Now().monotonic > connection.used_at + kSideConnectionsIdleMax) connection = {};
+  }
+  std::vector<Connection*> used = {&connections_[ToString(server)]};
+  for (Connection& connection : side_connections_) used.push_back(&connection);
+  std::vector<Result<Replies>> outcomes =
+      pipelines.Run([&](std::size_t number) { return Prepare(*used[number], server, database); });
+  for (std::size_t number = 0; number < outcomes.size(); ++number) {
+    Result<Replies>& outcome = outcomes[number];
+    outcome = UnlessTransient(std::move(outcome));
+    used[number]->used_at = io::Now().monotonic;
+    if (outcome && IsUnread(outcome->back())) *used[number] = {};
+  }
+  return pipelines.Join(std::move(outcomes));
 }
 
 // All shards get their commands before any reply is read, so they work side by side.
@@ -352,19 +387,20 @@ Result<Done> RedisStore::CheckHome(std::uint32_t database, const ParsedReply& hi
 template <class Asker>
 Result<RedisStore::Replies> RedisStore::UnlessHomeIsLost(std::uint32_t database,
                                                          const std::vector<CommandWords>& commands,
-                                                         const Asker& ask) {
+                                                         bool is_one_connection, const Asker& ask) {
   if (!options_.is_source || !is_meridian_ || IsActiveActive(database) ||
       without_home_.contains(database))
     return ask(commands);
   const CommandWords question = {"MEMORY", "HISTORY"};
   std::vector<CommandWords> all = commands;
-  if (!is_cluster_) all.push_back(question);
+  if (is_one_connection) all.push_back(question);
   Result<Replies> replies = ask(all);
   if (!replies) return replies;
-  if (is_cluster_) {
+  if (!is_one_connection) replies->push_back(UnreadReply());
+  if (IsUnread(replies->back())) {
     Result<Replies> told = ask({question});
     if (!told) return told;
-    replies->push_back(std::move(told->front()));
+    replies->back() = std::move(told->front());
   }
   if (const Result<Done> checked = CheckHome(database, replies->back()); !checked)
     return checked.failure();
@@ -374,9 +410,26 @@ Result<RedisStore::Replies> RedisStore::UnlessHomeIsLost(std::uint32_t database,
 
 Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
                                                  const std::vector<CommandWords>& commands) {
+  return AskPatiently(database, commands, std::nullopt);
+}
+
+Result<std::vector<ParsedReply>> RedisStore::AskInAnyOrder(
+    std::uint32_t database, const std::vector<CommandWords>& commands, const AnyOrder& terms) {
+  return AskPatiently(database, commands, terms);
+}
+
+Result<RedisStore::Replies> RedisStore::AskPatiently(std::uint32_t database,
+                                                     const std::vector<CommandWords>& commands,
+                                                     const std::optional<AnyOrder>& any_order) {
   if (commands.empty()) return Replies();
-  const auto ask = [&](const std::vector<CommandWords>& all) { return AskOnce(database, all); };
-  Result<Replies> replies = Patiently([&] { return UnlessHomeIsLost(database, commands, ask); });
+  const bool is_distant = IsDistant(database);
+  const std::size_t pipelines = is_distant ? PipelinesFor(commands, any_order) : 1;
+  const auto ask = [&](const std::vector<CommandWords>& all) {
+    return is_distant ? AskDistant(database, Pipelines(all, pipelines, any_order))
+                      : AskOnce(database, all);
+  };
+  Result<Replies> replies = Patiently(
+      [&] { return UnlessHomeIsLost(database, commands, !is_cluster_ && pipelines == 1, ask); });
   if (!replies || !options_.region_databases) return replies;
   // A token's rights are the same for all keys of a namespace.
   for (const ParsedReply& reply : *replies) {
@@ -384,6 +437,12 @@ Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
       return RefusedByStore(shards_.front(), "this token", reply);
   }
   return replies;
+}
+
+// A home lists at most 2,000 keys at once.
+CommandWords RedisStore::ScanCommand(std::uint32_t database, const Bytes& cursor,
+                                     const Bytes& pattern) const {
+  return {"SCAN", cursor, "MATCH", pattern, "COUNT", IsDistant(database) ? "2000" : "500"};
 }
 
 Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shard,
@@ -394,7 +453,8 @@ Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shar
   const auto server = [&] { return shards_[std::min(shard, shards_.size() - 1)]; };
   const auto count = database_counts_.find(ToString(server()));
   if (count != database_counts_.end() && database >= count->second) return KeyPageOfStore{"0", {}};
-  std::vector<CommandWords> commands = {ScanCommand(cursor.substr(0, cursor.find(' ')), pattern)};
+  std::vector<CommandWords> commands = {
+      ScanCommand(database, cursor.substr(0, cursor.find(' ')), pattern)};
   if (is_meridian_) commands.push_back({"CLUSTER", "INFO"});
   Result<Replies> replies = Patiently([&] { return AskForPage(server(), database, commands); });
   if (!replies) return replies.failure();
@@ -406,9 +466,10 @@ Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shar
 
 Result<RedisStore::Replies> RedisStore::AskForPage(const RedisUrl& server, std::uint32_t database,
                                                    const std::vector<CommandWords>& commands) {
-  return UnlessHomeIsLost(database, commands, [&](const std::vector<CommandWords>& all) {
-    return UnlessTransient(AskServer(server, database, all));
-  });
+  return UnlessHomeIsLost(database, commands, !is_cluster_,
+                          [&](const std::vector<CommandWords>& all) {
+                            return UnlessTransient(AskServer(server, database, all));
+                          });
 }
 
 // The reply has the epoch, so the topology is asked again after each change.
@@ -439,8 +500,8 @@ Result<KeyPageOfStore> RedisStore::ScanBySlots(std::uint32_t database, const Byt
   if (walk.starts_over()) ++disruptions_;
   server.host = walk.master().host;
   server.port = walk.master().port;
-  Result<Replies> replies =
-      AskForPage(server, database, {nodes, ScanCommand(walk.master_cursor(), pattern), nodes});
+  Result<Replies> replies = AskForPage(
+      server, database, {nodes, ScanCommand(database, walk.master_cursor(), pattern), nodes});
   if (!replies) return replies.failure();
   if (!walk.HasMap(replies->front().text) || !walk.HasMap(replies->back().text))
     return Fail(ErrorCode::kOverloaded, ToString(server) + " and its peers disagree about slots");

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "cli/transfer/key_store.h"
+#include "cli/transfer/pipelines.h"
 #include "io/redis/redis_link.h"
 
 namespace meridian::cli {
@@ -17,8 +18,9 @@ struct RedisStoreOptions {
   io::redis::RedisTls tls{};
   // These are the databases of a region. Those of a Redis are found out.
   std::optional<std::set<std::uint32_t>> region_databases{};
-  std::set<std::uint32_t> home_databases{};  // These ones of a region act as a Redis server does.
-  std::shared_ptr<EntryDeadlines> region_deadlines{};  // This is for its other databases.
+  std::set<std::uint32_t> home_databases{};  // These ones of a region have some keys in a home.
+  KeySpaces space_of{};                      // A region must have this.
+  std::shared_ptr<EntryDeadlines> region_deadlines{};  // This is for its merged keys.
   // It fails for good if a server restarts without most of its keys, or a home loses its data.
   bool is_source = false;
   bool needs_primary = false;  // It fails for good if the server is a replica, or becomes one.
@@ -33,17 +35,25 @@ class RedisStore final : public KeyStore {
 
   Result<std::vector<ParsedReply>> Ask(std::uint32_t database,
                                        const std::vector<CommandWords>& commands) override;
+  Result<std::vector<ParsedReply>> AskInAnyOrder(std::uint32_t database,
+                                                 const std::vector<CommandWords>& commands,
+                                                 const AnyOrder& terms) override;
   Result<KeyPageOfStore> Scan(std::uint32_t database, std::size_t shard, const Bytes& cursor,
                               const Bytes& pattern) override;
   Result<StoreState> Inspect() override;
 
   const std::set<std::uint32_t>& databases() const override { return databases_; }
   bool has_exact_deadlines() const override { return has_exact_deadlines_; }
-  EntryDeadlines* entry_deadlines(std::uint32_t database) override {
-    return IsActiveActive(database) ? options_.region_deadlines.get() : field_deadlines_.get();
+  EntryDeadlines* entry_deadlines(std::uint32_t database, ByteView key) override {
+    return SpaceOf(database, key).is_merged ? options_.region_deadlines.get()
+                                            : field_deadlines_.get();
   }
-  bool has_mixed_keys(std::uint32_t database) const override { return IsActiveActive(database); }
-  bool lacks_sequences(std::uint32_t database) const override { return IsActiveActive(database); }
+  KeySpace SpaceOf(std::uint32_t database, ByteView key) const override {
+    return options_.space_of ? options_.space_of(database, key) : KeySpace();
+  }
+  bool IsDistant(std::uint32_t database) const override {
+    return !is_cluster_ && is_meridian_ && !IsActiveActive(database);
+  }
 
   // Opens one more connection to each shard.
   Result<std::vector<std::unique_ptr<io::redis::RedisLink>>> OpenLinks();
@@ -53,6 +63,8 @@ class RedisStore final : public KeyStore {
   struct Connection {
     std::unique_ptr<io::redis::RedisLink> link;
     std::uint32_t database = 0;
+    bool reads_in_order = false;
+    Instant used_at{};
   };
 
   struct Process {
@@ -79,8 +91,13 @@ class RedisStore final : public KeyStore {
   Result<Done> FindShards();
   Result<Done> TakeClusterNodes(const io::redis::RedisUrl& asked, const Bytes& nodes);
   Result<io::redis::RedisLink*> LinkTo(const io::redis::RedisUrl& server, std::uint32_t database);
+  Result<io::redis::RedisLink*> Prepare(Connection& connection, const io::redis::RedisUrl& server,
+                                        std::uint32_t database) const;
   Result<Replies> AskServer(const io::redis::RedisUrl& server, std::uint32_t database,
                             const std::vector<CommandWords>& commands);
+  Result<Replies> AskPatiently(std::uint32_t database, const std::vector<CommandWords>& commands,
+                               const std::optional<AnyOrder>& any_order);
+  Result<Replies> AskDistant(std::uint32_t database, const Pipelines& pipelines);
   Result<Replies> AskOnce(std::uint32_t database, const std::vector<CommandWords>& commands);
   Result<Done> FollowAsks(std::uint32_t database, const std::vector<CommandWords>& commands,
                           Replies& replies);
@@ -88,10 +105,12 @@ class RedisStore final : public KeyStore {
   // Runs `ask` on the commands, and fails if a home has answered them after losing its data.
   template <class Asker>
   Result<Replies> UnlessHomeIsLost(std::uint32_t database,
-                                   const std::vector<CommandWords>& commands, const Asker& ask);
+                                   const std::vector<CommandWords>& commands,
+                                   bool is_one_connection, const Asker& ask);
   Result<Replies> AskForPage(const io::redis::RedisUrl& server, std::uint32_t database,
                              const std::vector<CommandWords>& commands);
   bool HasBecomeSharded(const ParsedReply& cluster_info);
+  CommandWords ScanCommand(std::uint32_t database, const Bytes& cursor, const Bytes& pattern) const;
   Result<KeyPageOfStore> ScanBySlots(std::uint32_t database, const Bytes& cursor,
                                      const Bytes& pattern);
   Result<Done> CheckHome(std::uint32_t database, const ParsedReply& history);
@@ -120,6 +139,7 @@ class RedisStore final : public KeyStore {
   std::map<std::string, std::uint32_t> database_counts_;  // So are these.
   std::map<std::uint32_t, HomeHistory> histories_;        // These are keyed by database.
   std::set<std::uint32_t> without_home_;
+  std::vector<Connection> side_connections_;  // These carry the pipelines after the first one.
   std::size_t next_address_ = 0;
   std::uint64_t disruptions_ = 0;
 };

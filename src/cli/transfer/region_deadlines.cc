@@ -96,7 +96,7 @@ Result<Done> RegionDeadlines::Read(std::uint32_t database, std::vector<TimedEntr
   std::vector<EntryListing> listings = ListingsOf(keys);
   const auto make = [&](std::size_t i, std::int64_t) -> client::CallCommand {
     const EntryListing& listing = listings[i];
-    return api::List{{spaces_.at(database), listing.key->key},
+    return api::List{{std::string(space_of_(database, listing.key->key).name), listing.key->key},
                      listing.key->type == "hash" ? api::Kind::kMap : api::Kind::kSet,
                      listing.entries.front().name,
                      listing.entries.back().name + '\0',
@@ -125,7 +125,10 @@ Result<Done> RegionDeadlines::Write(std::uint32_t database, std::vector<TimedEnt
   const auto make = [&](std::size_t i, std::int64_t now_ms) -> client::CallCommand {
     const auto& [key, field] = fields[i];
     const std::int64_t left_ms = std::max<std::int64_t>(*field->deadline_ms - now_ms, 1);
-    return api::WriteIf{{spaces_.at(database), key->key, {}, api::FieldElement(field->name)},
+    return api::WriteIf{{std::string(space_of_(database, key->key).name),
+                         key->key,
+                         {},
+                         api::FieldElement(field->name)},
                         api::Condition::kPresent,
                         {},
                         field->value,

@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include <map>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,10 +15,9 @@ namespace meridian::cli {
 
 class RegionDeadlines final : public EntryDeadlines {
  public:
-  // `spaces` has the namespace of each database. The topology must outlive this object.
-  RegionDeadlines(const topology::Topology& topology, RegionId region,
-                  std::map<std::uint32_t, std::string> spaces)
-      : topology_(topology), region_(region), spaces_(std::move(spaces)) {}
+  // The topology must outlive this object.
+  RegionDeadlines(const topology::Topology& topology, RegionId region, KeySpaces space_of)
+      : topology_(topology), region_(region), space_of_(std::move(space_of)) {}
 
   Result<Done> Read(std::uint32_t database, std::vector<TimedEntries>& keys) override;
   Result<Done> Write(std::uint32_t database, std::vector<TimedEntries>& keys) override;
@@ -32,7 +31,7 @@ class RegionDeadlines final : public EntryDeadlines {
 
   const topology::Topology& topology_;
   RegionId region_;
-  std::map<std::uint32_t, std::string> spaces_;
+  KeySpaces space_of_;
   std::unique_ptr<client::BlockingClient> client_;  // It is opened when it is first needed.
 };
 

@@ -17,13 +17,15 @@ std::string DifferenceOf(const SequenceFingerprint& one, const SequenceFingerpri
 
 void SequenceReading::AskPage(CommandWords words, SyncRound::Take take) {
   terms_.side->AddPage(*terms_.job, std::move(words), page_count_, std::move(take));
+  terms_.side->Expect(page_count_ * element_bytes_);
 }
 
 void SequenceReading::SizeNextPage(std::size_t largest_bytes) {
   static constexpr std::size_t kBytesBesideAnElement = 200;
-  static constexpr std::size_t kElementsOfAPageMax = 2000;
-  page_count_ = std::clamp<std::size_t>(terms_.page_bytes / (largest_bytes + kBytesBesideAnElement),
-                                        1, std::min(8 * page_count_, kElementsOfAPageMax));
+  static constexpr std::size_t kElementsOfAPageMax = 10'000;
+  element_bytes_ = largest_bytes + kBytesBesideAnElement;
+  page_count_ = std::clamp<std::size_t>(*terms_.page_bytes / element_bytes_, 1,
+                                        std::min(8 * page_count_, kElementsOfAPageMax));
 }
 
 void SequenceReading::Write(CommandWords words, ByteView error_of_repeat) {

@@ -28,7 +28,7 @@ struct ReadingTerms {
   SyncJob* job = nullptr;
   Bytes key{};
   SyncRound* side = nullptr;
-  std::size_t page_bytes = 0;
+  const std::size_t* page_bytes = nullptr;  // This grows as the readings beside it end.
   bool skips_elements = false;
   SyncRound* copy_side = nullptr;  // If this is set, `copy_key` is written there.
   Bytes copy_key{};
@@ -63,6 +63,7 @@ class SequenceReading {
 
  private:
   std::size_t page_count_ = 8;  // Nothing is known of their size yet.
+  std::size_t element_bytes_ = 0;
 };
 
 }  // namespace meridian::cli

@@ -16,8 +16,11 @@ namespace {
 constexpr std::size_t kSequencePageBytesMax = std::size_t{2} << 20;
 constexpr const char* kTemporaryKeySeconds = "86400";
 
-// RENAME needs both names in one slot of a cluster. The name is short, however long the key is.
-Bytes TemporaryNameOf(const Bytes& key) {
+}  // namespace
+
+// RENAME needs both names in one namespace, and in one slot of a cluster. The name is short,
+// however long the key is.
+Bytes SequenceSync::TemporaryNameOf(const Bytes& key) const {
   static const std::vector<Bytes> kTagsBySlot = [] {
     std::vector<Bytes> tags(std::size_t{1} << kSlotBits);
     for (std::size_t number = 0, found = 0; found < tags.size(); ++number) {
@@ -29,19 +32,17 @@ Bytes TemporaryNameOf(const Bytes& key) {
     }
     return tags;
   }();
-  return Bytes(kTemporaryKeyPrefix) + '{' + kTagsBySlot[SlotOf(key)] +
-         "}:" + std::to_string(HashOf(key));
+  return Bytes(target_.SpaceOf(key).prefix) + Bytes(kTemporaryKeyPrefix) + '{' +
+         kTagsBySlot[SlotOf(key)] + "}:" + std::to_string(HashOf(key));
 }
-
-}  // namespace
 
 Result<std::vector<SequenceSync::Seen>> SequenceSync::Read(SyncRound& side, const Jobs& jobs,
                                                            Pass pass) {
+  std::size_t page_bytes = 0;
   std::vector<std::unique_ptr<SequenceReading>> readings;
   for (SyncJob* const job : jobs) {
     ReadingTerms terms{job, pass == Pass::kOfCopy ? TemporaryNameOf(job->key) : job->key, &side,
-                       std::min(kSyncBytesAtOnce / jobs.size(), kSequencePageBytesMax),
-                       pass == Pass::kOutline};
+                       &page_bytes, pass == Pass::kOutline};
     if (pass == Pass::kCopying) {
       terms.copy_side = &target_;
       terms.copy_key = TemporaryNameOf(job->key);
@@ -55,11 +56,12 @@ Result<std::vector<SequenceSync::Seen>> SequenceSync::Read(SyncRound& side, cons
       if (reading->terms().job->is_open && reading->Step()) busy.push_back(&reading->terms());
     }
     if (busy.empty()) break;
-    if (const Result<Done> read = side.Run(); !read) return read.failure();
+    page_bytes = std::min(kSyncBytesAtOnce / busy.size(), kSequencePageBytesMax);
+    if (const Result<Done> read = side.Read(); !read) return read.failure();
     if (pass != Pass::kCopying) continue;
     for (const ReadingTerms* const terms : busy)
       target_.Add(*terms->job, {"EXPIRE", terms->copy_key, kTemporaryKeySeconds});
-    if (const Result<Done> written = target_.Run(); !written) return written.failure();
+    if (const Result<Done> written = target_.WriteInOrder(); !written) return written.failure();
   }
   std::vector<Seen> seen;
   seen.reserve(readings.size());
@@ -117,7 +119,7 @@ Result<Done> SequenceSync::Publish(const Jobs& jobs, const std::vector<Seen>& se
     }
     target_.Add(job, {"DEL", temporary});
   }
-  return target_.Run();
+  return target_.WriteInOrder();
 }
 
 // Pages of a list that is popped meanwhile skip elements. A follower copies such a key again, and
@@ -126,7 +128,7 @@ Result<Done> SequenceSync::Copy(const Jobs& jobs) {
   const auto seen = Read(source_, jobs, Pass::kCopying);
   if (!seen) return seen.failure();
   Result<Done> done = Confirm(target_, jobs, *seen, Pass::kOfCopy);
-  if (done && !source_.is_followed()) done = Confirm(source_, jobs, *seen, Pass::kWhole);
+  if (done && !source_.side().is_followed) done = Confirm(source_, jobs, *seen, Pass::kWhole);
   return done ? Publish(jobs, *seen) : done;
 }
 

@@ -34,6 +34,7 @@ class SequenceSync {
     bool was_atomic = false;
   };
 
+  Bytes TemporaryNameOf(const Bytes& key) const;
   // What it returns for a job that is closed by then means nothing.
   Result<std::vector<Seen>> Read(SyncRound& side, const Jobs& jobs, Pass pass);
   // Reads again, and closes the jobs that have another fingerprint now.

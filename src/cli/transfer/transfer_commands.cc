@@ -127,10 +127,10 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                 "region " + region.name +
                     " serves no Redis clients: give its nodes a `redis` port in the topology file");
   }
-  std::map<std::uint32_t, std::string> spaces;
+  std::map<std::uint32_t, KeySpace> spaces;
   for (const auto& [number, space] : RedisNamespacesOf(topology)) {
     if (std::ranges::count(without, space->name) != 0) continue;
-    spaces[number] = space->name;
+    spaces[number] = {.is_merged = topology.HomeOf(*space) == nullptr, .name = space->name};
     if (topology.HomeOf(*space) != nullptr && topology.MayEnter(space->placement, region.id)) {
       options.region_databases->insert(number);
       options.home_databases.insert(number);
@@ -138,7 +138,9 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
       options.region_databases->insert(number);
     }
   }
-  options.region_deadlines = std::make_shared<RegionDeadlines>(topology, region.id, spaces);
+  options.space_of = [spaces](std::uint32_t database, ByteView) { return spaces.at(database); };
+  options.region_deadlines =
+      std::make_shared<RegionDeadlines>(topology, region.id, options.space_of);
   return options;
 }
 
