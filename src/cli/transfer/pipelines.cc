@@ -4,6 +4,7 @@
 #include <future>
 #include <mutex>
 #include <numeric>
+#include <span>
 #include <utility>
 
 #include "base/hash.h"
@@ -46,12 +47,18 @@ class ReplyBudget {
   std::size_t left_;
 };
 
+// A node cuts a longer pipeline wherever its reads of the socket end, into twice as many requests.
+// So only the commands of one request are sent at a time.
 Result<Pipelines::Replies> RunPipeline(io::redis::RedisLink& link,
-                                       const std::vector<CommandWords>& commands,
+                                       std::span<const CommandWords> commands,
                                        ReplyBudget& budget) {
-  if (const Result<Done> sent = link.Send(commands); !sent) return sent.failure();
   Pipelines::Replies replies;
   while (replies.size() < commands.size()) {
+    if (replies.size() % kHomeRequestCommands == 0) {
+      const auto rest = commands.subspan(replies.size());
+      const Result<Done> sent = link.Send(rest.first(std::min(rest.size(), kHomeRequestCommands)));
+      if (!sent) return sent.failure();
+    }
     Result<ParsedReply> reply = link.Receive();
     if (!reply) return reply.failure();
     replies.push_back(std::move(*reply));
