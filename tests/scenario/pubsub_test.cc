@@ -120,11 +120,14 @@ TEST_F(PubSubScheduleTest, MessagesOfScriptsTransactionsAndOtherDatabasesWaitToo
             {"SELECT", "1"},
             {"SET", "b", "1"},
             {"PUBLISH", "news", "m"}}}) {
+    // A batch that arrives at once ends the link's backoff.
+    TalkTo(In(1)).Say("SET a cheap");
+    s_.RunFor(seconds(1));
     DelayRows("expensive", seconds(3));
-    SCOPED_TRACE(testing::PrintToString(TalkTo(In(1)).Send(commands)));
+    TalkTo(In(1)).Send(commands);
     EXPECT_THAT(HeardIn(2), IsEmpty());
-    EXPECT_THAT(HeardIn(2, seconds(9)), ElementsAre("m"))
-        << TalkTo(In(2)).Say("GET a") << testing::PrintToString(HeardIn(2, seconds(9)));
+    EXPECT_THAT(HeardIn(2, seconds(9)), ElementsAre("m"));
+    EXPECT_EQ(TalkTo(In(2)).Say("GET a"), "expensive");
   }
 }
 

@@ -26,7 +26,7 @@ class DividedSystem : public testing::Test {
   }
 
   explicit DividedSystem(const KeyDivision& division = Usual())
-      : s_(ClusterOptions{.topology = MakeDividedTopology({1, 1, 1, 1, 2, 3, 1}, {1},
+      : s_(ClusterOptions{.topology = MakeDividedTopology({1, 1, 1, 1, 4, 3, 1}, {1},
                                                           topology::Survives::kRegion, division)}) {
     s_.cluster().network().SetQuality({}, {kOneWay, kOneWay});
     s_.RunFor(std::chrono::seconds(8));

@@ -7,7 +7,7 @@
 namespace meridian::io::redis {
 
 inline bool MatchesPattern(ByteView pattern, ByteView key) {
-  return meridian::redis::Matches(pattern, key);
+  return Matches(pattern, key);
 }
 
 }  // namespace meridian::io::redis

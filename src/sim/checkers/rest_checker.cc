@@ -124,6 +124,7 @@ std::optional<std::string> DifferenceOfReplicas(SimCluster& cluster) {
     if (!cluster.IsUp(process)) return "node " + ToString(process) + " is down";
   }
   for (const topology::Placement& placement : cluster.topology().placements) {
+    if (placement.HasLog()) continue;  // Each region has rows of its own for that.
     for (std::uint32_t p = 0; p < cluster.topology().partitions(); ++p) {
       const crdt::PartitionKey key{placement.id, {static_cast<std::uint16_t>(p)}};
       if (auto difference = DifferenceIn(cluster, key)) return difference;

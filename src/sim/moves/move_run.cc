@@ -27,6 +27,7 @@ ClusterOptions DrawMovingCluster(Random& random, const KeyDivision& division, Pl
   TopologyShape shape = DrawShape(random);
   shape.nodes = random.OneIn(3) ? 1 : std::min<std::uint32_t>(shape.nodes, 4);
   shape.racks = std::min(shape.racks, shape.nodes);
+  shape.partition_bits = 4;  // A file can give no fewer.
   shape.n = shape.nodes < 3 ? 1 : 3;
   shape.pair_n = std::min(shape.pair_n, shape.nodes);
   const RegionId home{static_cast<std::uint16_t>(random.Between(1, shape.regions))};
