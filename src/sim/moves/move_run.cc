@@ -40,7 +40,7 @@ ClusterOptions DrawMovingCluster(Random& random, const KeyDivision& division, Pl
   return options;
 }
 
-// A move needs all nodes, so its faults come less often than those of other runs.
+// A move needs all nodes, so these faults come seldom, and others are aimed at its terms.
 Faults DrawFaultsBesideMoves(Random& random, bool is_calm) {
   Faults faults = DrawFaults(random);
   if (is_calm) {
@@ -51,7 +51,7 @@ Faults DrawFaultsBesideMoves(Random& random, bool is_calm) {
   for (Recurring* const fault :
        {&faults.node_cuts, &faults.region_cuts, &faults.node_crashes, &faults.gateway_crashes,
         &faults.blackouts, &faults.pauses, &faults.slowness}) {
-    fault->every *= 3;
+    fault->every *= 10;
     fault->lasts = std::min<Duration>(fault->lasts, std::chrono::seconds(8));
   }
   return faults;
@@ -81,11 +81,13 @@ class MoveRun {
     workload_.Prepare();
     faults_.Start();
     workload_.Start();
+    if (!is_calm_) AimAtTerms();
     for (const Instant end = cluster_.now() + options_.storm; cluster_.now() < end;) {
       Edit();
       cluster_.RunFor(
           DrawBetween(random_, std::chrono::milliseconds(100), std::chrono::seconds(4)));
     }
+    is_healed_ = true;
     if (!is_calm_) faults_.Heal();
     if (AwaitEnd(report.figures)) workload_.CheckAtRest();
     report.drawn = std::to_string(cluster_.topology().regions.size()) + " regions of " +
@@ -104,12 +106,50 @@ class MoveRun {
   }
 
  private:
+  void AimAtTerms() {
+    if (is_healed_) return;
+    cluster_.queue().After(std::chrono::milliseconds(10), [this] { AimAtTerms(); });
+    const std::optional<topology::KeyMove>& move = cluster_.ring({1}).topology().key_move;
+    if (!move || std::exchange(term_, move->term) == move->term) return;
+    if (!random_.OneIn(move->stage == topology::KeyMove::Stage::kHolding ? 2 : 4)) return;
+    cluster_.queue().After(DrawBetween(random_, {}, std::chrono::milliseconds(500)), [this] {
+      const Duration lasts = DrawBetween(random_, std::chrono::milliseconds(20),
+                                         std::chrono::milliseconds(random_.OneIn(4) ? 8000 : 1000));
+      if (!is_healed_) random_.OneIn(2) ? Kill(lasts) : Cut(lasts);
+    });
+  }
+
+  void Kill(Duration lasts) {
+    const bool hits_node = cluster_.gateways().empty() || !random_.OneIn(4);
+    const ProcessId process = random_.Pick(hits_node ? cluster_.nodes() : cluster_.gateways());
+    if (!cluster_.IsUp(process)) return;
+    cluster_.Crash(process, false);
+    cluster_.queue().After(lasts, [this, process] {
+      if (!cluster_.IsUp(process)) cluster_.Start(process);
+    });
+  }
+
+  // A region hears no other, or no other hears it, or both.
+  void Cut(Duration lasts) {
+    const RegionId region = random_.Pick(cluster_.topology().regions).id;
+    const std::uint64_t ways = random_.Between(1, 3);
+    for (const ProcessId from : cluster_.gateways()) {
+      for (const ProcessId to : cluster_.gateways()) {
+        const std::uint64_t way =
+            (from.region == region ? 1U : 0U) + (to.region == region ? 2U : 0U);
+        if (way == 3 || (way & ways) == 0) continue;
+        cluster_.network().Cut(from, to);
+        cluster_.queue().After(lasts, [this, from, to] { cluster_.network().Join(from, to); });
+      }
+    }
+  }
+
   void Edit() {
     const ProcessId node = NodeProcess({1}, random_.Pick(cluster_.topology().regions[0].nodes).id);
     if (!cluster_.IsUp(node)) return;
     const topology::Topology& present = cluster_.ring_node(node).ring().topology();
-    const bool takes_back = present.key_move && random_.OneIn(5);
-    const bool reweights = !is_calm_ && !takes_back && random_.OneIn(6);
+    const bool takes_back = present.key_move && random_.OneIn(12);
+    const bool reweights = !is_calm_ && !takes_back && random_.OneIn(10);
     if (present.key_move && !takes_back && !reweights) return;
     const KeyDivision wanted = takes_back  ? former_
                                : reweights ? division_
@@ -163,6 +203,8 @@ class MoveRun {
   FaultPlan faults_;
   MoveWorkload workload_;
   int taken_back_ = 0;
+  std::uint64_t term_ = 0;
+  bool is_healed_ = false;
 };
 
 }  // namespace
