@@ -225,6 +225,13 @@ class HomeRun {
     result_.block.emplace();
   }
 
+  bool CommitTask() {
+    const std::optional<types::SlotRefusal> refusal = slot_.Commit();
+    if (refusal && MisroutingIn(refusal->message) != Misrouting::kNone)
+      result_.units.push_back(api::HomeUnitResult::Misrouted(refusal->message));
+    return !refusal;
+  }
+
   // A task that fails has no numbers.
   void CountKeys() {
     slot_.Begin({});
@@ -239,17 +246,13 @@ class HomeRun {
       if (program_.names.empty() || Matches(program_.names[0], key->name()))
         result_.names.push_back(key->name());
     }
-    if (!slot_.Commit()) result_.numbers = {page.cursor};
+    if (CommitTask()) result_.numbers = {page.cursor};
   }
 
   void Flush() {
     slot_.Begin({.may_write = true});
     slot_.database().Flush();
-    if (const std::optional<types::SlotRefusal> refusal = slot_.Commit()) {
-      if (MisroutingIn(refusal->message) != Misrouting::kNone)
-        result_.units.push_back(api::HomeUnitResult::Misrouted(refusal->message));
-      return;
-    }
+    if (!CommitTask()) return;
     result_.numbers = {0};
     if (slot_.terms().notes_writes) slot_.effects().writes.push_back({"FLUSHDB"});
   }

@@ -25,7 +25,8 @@ class TenantsTest(SandboxTest):
         processes = [process for name, port in list(REGIONS.items())[:2]
                      for process in region_of(name, port, 1, gateways=1)]
         self.up(topology_text(
-            "test", None, processes, {"cache": "policy: lww, database: 0"},
+            "test", None, processes,
+            {"cache": "policy: lww, database: 0", "default": "policy: siblings"},
             ["queues: {id: 2, replicas: {us-east: 1}, home: us-east}"],
             ["jobs: {id: 4, placement: queues, database: 1, notify_keyspace_events: K$}"]),
             "--encrypted")

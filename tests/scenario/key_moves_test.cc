@@ -134,6 +134,7 @@ TEST_F(KeyMovesTest, AHoldThatARegionInterruptsIsGivenUpAndTriedAgain) {
 }
 
 TEST_F(KeyMovesTest, OtherKeysDoNotWaitForAHold) {
+  Say(3, {"INCR", "other"});  // The first command of a node finds its way to the home.
   Edit(WithB(Place::kMerged));
   ASSERT_TRUE(AwaitHold());
   EXPECT_EQ(Say(3, {"INCR", "a:n"}), ":1\r\n");

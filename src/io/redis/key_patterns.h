@@ -2,7 +2,7 @@
 
 #pragma once
 
-#include "redis/text.h"
+#include "base/glob.h"
 
 namespace meridian::io::redis {
 

@@ -120,11 +120,10 @@ void FlushOn(Call& call, FlushPlace place) {
   if (place.left.back().is_home) {
     const api::Transact flush = HomeTaskOf(place.left.back(), {.task = api::HomeTask::kFlush});
     return call.Ask({flush}, [place = std::move(place)](Call& done) {
-      const std::optional<api::HomeResult> result = api::HomeResultIn(done.answers[0]);
-      if (result && !result->units.empty() && result->units[0].IsMisrouted())
-        return FlushAgain(done, {api::Status::kBadRequest, {}, {}, result->units[0].replies[0]});
-      ResultOfHomeTask(done.answers[0]) ? GoOnFlushing(done, place)
-                                        : done.FailWith(DamagedResult());
+      if (ResultOfHomeTask(done.answers[0])) return GoOnFlushing(done, place);
+      const api::ClientAnswer failure = FailureOfHomeTask(done.answers[0]);
+      MisroutingIn(failure.message) == Misrouting::kNone ? done.FailWith(failure)
+                                                         : FlushAgain(done, failure);
     });
   }
   const api::ListKeys list{place.left.back().space, {}, place.after, kKeysFlushedAtOnce};

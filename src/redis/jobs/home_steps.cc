@@ -348,4 +348,10 @@ std::optional<api::HomeResult> ResultOfHomeTask(const api::ClientAnswer& answer)
   return result && !result->numbers.empty() ? std::move(result) : std::nullopt;
 }
 
+api::ClientAnswer FailureOfHomeTask(const api::ClientAnswer& answer) {
+  const std::optional<api::HomeResult> result = api::HomeResultIn(answer);
+  if (!result || result->units.empty() || !result->units[0].IsMisrouted()) return DamagedResult();
+  return api::Refused(api::Status::kBadRequest, result->units[0].replies[0]);
+}
+
 }  // namespace meridian::redis

@@ -26,5 +26,7 @@ void RunAtHome(Call& call);
 // Returns a step for a task that is no command. Its result has numbers unless it has failed.
 api::Transact HomeTaskOf(const Database& database, const api::Program& task);
 std::optional<api::HomeResult> ResultOfHomeTask(const api::ClientAnswer& answer);
+// Returns why a task has no such result.
+api::ClientAnswer FailureOfHomeTask(const api::ClientAnswer& answer);
 
 }  // namespace meridian::redis

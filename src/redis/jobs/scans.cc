@@ -106,7 +106,7 @@ void ReadKeysOfHome(Call& call, std::uint64_t cursor,
   call.Ask({std::move(step)},
            [take = std::move(take), then = std::move(then)](Call& asked) mutable {
              std::optional<api::HomeResult> result = ResultOfHomeTask(asked.answers[0]);
-             if (!result) return asked.FailWith(DamagedResult());
+             if (!result) return asked.FailWith(FailureOfHomeTask(asked.answers[0]));
              api::KeyPage page;
              for (Bytes& name : result->names) page.keys.emplace_back().key = std::move(name);
              if (!take(asked, page)) return;

@@ -63,6 +63,10 @@ void HomeSlot::Select(std::uint64_t number) {
 
 // A cursor is a position, so a number that is none begins anew or is past the end.
 HomeKeyPage HomeSlot::ScanKeys(std::uint64_t cursor, std::uint64_t count) {
+  // The asker may know of a commit that this node does not.
+  const DatabaseRouting* const routing = database().info().routing;
+  if (routing != nullptr && routing->is_held && !terms_.is_of_move)
+    rows_.Refuse(SlotRefusal::Cause::kInvalid, std::string(kHeldForMove));
   if (database().Count().keys == 0) return {};
   const PositionRange all = terms_.layout.Keys();
   HomeKeyPage page{.cursor = std::max(cursor, all.from)};
