@@ -13,7 +13,7 @@ set(MERIDIAN_LONG_CASES_process_tests "LivenessTest.*")
 # The first tier keeps the written scenarios with small stores, and of the swarm's six shards the first two.
 set(MERIDIAN_LONG_CASES_sim_tests "PlantedBug*" "*SeedsTest.*" "KeyLedgerTest.*" "LargeValuesTest.*"
     "RedisSwarmTest.*" "RebuildSwarmTest.*" "RefillSwarmTest.*" "FailoverSwarmTest.*"
-    "NearestSwarmTest.*" "ReturnSwarmTest.*" "PubSubSwarmTest.*"
+    "NearestSwarmTest.*" "ReturnSwarmTest.*" "PubSubSwarmTest.*" "MoveSwarmTest.*"
     "*RefillRateTest.*" "RefillCostTest.*" "RefillFaultsTest.*" "OutageSwarmTest.*" "EvictionSwarmTest.*"
     "Shard/SwarmTest.*/2" "Shard/SwarmTest.*/3" "Shard/SwarmTest.*/4" "Shard/SwarmTest.*/5")
 
