@@ -31,6 +31,12 @@ NamespaceId PrefixMap::Find(ByteView key) const {
   return owned->space;
 }
 
+bool PrefixMap::HasAnyOf(NamespaceId space, ByteView beginning) const {
+  return Find(beginning) == space || std::ranges::any_of(prefixes_, [&](const Owned& owned) {
+           return owned.space == space && owned.prefix.starts_with(beginning);
+         });
+}
+
 std::string DatabaseRouting::WhyNotIn(NamespaceId space, ByteView key) const {
   if (is_held && IsMoving(key)) return std::string(kHeldForMove);
   const NamespaceId server = ServerOf(key);

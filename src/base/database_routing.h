@@ -26,6 +26,8 @@ class PrefixMap {
 
   // Returns the namespace of the key's longest prefix.
   NamespaceId Find(ByteView key) const;
+  // Whether the namespace has any of the keys that begin so.
+  bool HasAnyOf(NamespaceId space, ByteView beginning) const;
 
  private:
   struct Owned {

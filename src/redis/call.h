@@ -74,6 +74,7 @@ struct Call {
   std::size_t database_number = 0;
   bool follows_watch = false;
   bool spans_namespaces = false;
+  bool is_gathered = false;       // It has joined the step of an earlier call for its home.
   bool is_running_write = false;  // Writes to other namespaces wait for it.
   // Unless this is kNone, its words were not run, and it can be routed again.
   Misrouting misrouting = Misrouting::kNone;

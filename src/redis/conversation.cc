@@ -64,6 +64,19 @@ std::vector<Bytes> LanesOf(const Call& call) {
   return lanes;
 }
 
+bool HasBegun(const Call& call) {
+  return call.is_done || call.is_gathered;
+}
+
+// Whether the later call names its keys, and those are outside the lane of the call for a home.
+bool RunsBeside(const Call& for_home, const Call& later) {
+  const bool names_keys = later.command->use == Use::kReads || later.command->use == Use::kWrites;
+  const bool is_routed_alike =
+      for_home.division && later.division && for_home.division->routing == later.division->routing;
+  return names_keys && is_routed_alike && !later.queued && !later.spans_namespaces &&
+         !later.command->Has(kPublishes) && later.database.placement != for_home.database.placement;
+}
+
 std::size_t BytesOfWords(const std::vector<Bytes>& words) {
   std::size_t bytes = 0;
   for (const Bytes& word : words) bytes += word.size();
@@ -326,7 +339,7 @@ std::string Conversation::ObjectionOfDatabase(const Call& call) const {
 // No step is made until all that can begin are known, so that one of its slot may still join it.
 bool Conversation::BeginNext(Moment now) {
   const std::size_t before = begun_;
-  while (begun_ < calls_.size() && (calls_[begun_].is_done || Gather(calls_[begun_]))) ++begun_;
+  while (begun_ < calls_.size() && (HasBegun(calls_[begun_]) || Gather(calls_[begun_]))) ++begun_;
   for (Call* const leader : leaders_) Begin(now, *leader);
   leaders_.clear();
   return begun_ != before;
@@ -371,17 +384,24 @@ bool Conversation::Follow(Call& leader, Call& call) const {
   return true;
 }
 
-// Calls that are done already, such as MULTI and what it has queued, do not part the others.
+// Calls that are done already, such as MULTI and what it has queued, do not part the others. Nor do
+// those for other namespaces, except that no write passes a write.
 void Conversation::GatherForHome(Call& call) {
   if (!JoinsHomeStep(call) || call.command->Has(kPublishes) || call.spans_namespaces) return;
+  bool has_passed_write = false;
   for (std::size_t i = begun_ + 1; i < calls_.size(); ++i) {
     Call& next = calls_[i];
-    if (next.is_done) continue;
+    if (HasBegun(next)) continue;
+    if (RunsBeside(call, next)) {
+      has_passed_write |= next.command->use == Use::kWrites;
+      continue;
+    }
     if (!MayShareStep(call, next) || !JoinsHomeStep(next)) return;
+    if (has_passed_write && (next.queued || next.command->use != Use::kReads)) return;
     if (next.spans_namespaces || WaitsForOtherNamespace(next)) return;
     NoteBegun(next);
     call.followers.push_back(&next);
-    begun_ = i;
+    next.is_gathered = true;
   }
 }
 

@@ -139,7 +139,7 @@ class Conversation {
   bool TakeLanes(Call& call);
   // Returns false if the call cannot share the leader's step.
   bool Follow(Call& leader, Call& call) const;
-  // Adds the calls behind the next one that can share its step, and counts them as begun.
+  // Adds the calls behind the next one that can share its step.
   void GatherForHome(Call& call);
   bool MayShareStep(const Call& leader, const Call& call) const;
   bool MayWrite(const Call& call) const;

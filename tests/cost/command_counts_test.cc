@@ -5,20 +5,24 @@
 
 #include <utility>
 
+#include "cost/metered_node.h"
 #include "cost/work.h"
 #include "redis/conversation.h"
+#include "redis/databases.h"
 #include "redis/program.h"
 #include "support/lone_machine.h"
+#include "topology/topology_text.h"
 
 namespace meridian::cost {
 namespace {
 
-class CommandCountsTest : public testing::Test {
- protected:
-  static constexpr std::size_t kLargeValueBytes = 100'000;
+constexpr std::size_t kLargeValueBytes = 100'000;
 
-  CommandCountsTest() {
-    around_.databases = [] { return std::vector<redis::Database>{{"first", 1}}; };
+class CountedNode {
+ public:
+  explicit CountedNode(topology::Topology topology = test::TopologyOfOne())
+      : node_(Options(std::move(topology)), disk_, signer_, log_) {
+    around_.databases = [this] { return redis::DatabasesIn(node_.ring()); };
     node_.Start(now_);
     for (int i = 0; i < 20; ++i) Pass();
   }
@@ -37,9 +41,9 @@ class CommandCountsTest : public testing::Test {
   }
 
  private:
-  static node::RingNodeOptions Options() {
+  static node::RingNodeOptions Options(topology::Topology topology) {
     node::RingNodeOptions options;
-    options.topology = test::TopologyOfOne();
+    options.topology = std::move(topology);
     options.self = test::Node(1);
     options.interpreter = redis::ProgramInterpreter(redis::StoppedClock);
     return options;
@@ -85,10 +89,12 @@ class CommandCountsTest : public testing::Test {
   MemoryDisk disk_;
   test::PlainSigner signer_;
   test::MemoryLog log_;
-  node::RingNode node_{Options(), disk_, signer_, log_};
+  node::RingNode node_;
   redis::Surroundings around_;
   redis::Conversation conversation_{around_, {}, {}};
 };
+
+class CommandCountsTest : public testing::Test, public CountedNode {};
 
 TEST_F(CommandCountsTest, Allocations) {
   const Bytes value(100, 'x');
@@ -103,6 +109,35 @@ TEST_F(CommandCountsTest, CopiesOfTheValue) {
   EXPECT_LE(CopiesOf({"SET", "key:1234", value}), 12U);
   EXPECT_LE(CopiesOf({"GET", "key:1234"}), 5U);
   EXPECT_LE(CopiesOf({"HSET", "hash:1234", "field", value}), 12U);
+}
+
+// The keys key:* of database 0 are in the namespace `local`, which has that many other prefixes.
+topology::Topology WithPrefixes(int others) {
+  std::string prefixes = "\"key:\"";
+  for (int i = 0; i < others; ++i) prefixes += ", \"key" + std::to_string(i) + ":\"";
+  const std::string text = TopologyText();
+  return std::get<topology::Topology>(topology::ParseTopology(
+      "epoch: 1\n" + text.substr(0, text.find("namespaces:")) +
+      "namespaces:\n  default: {id: 1, placement: here, policy: lww, database: 0}\n" +
+      (others == 0 ? ""
+                   : "  local: {id: 2, placement: here, policy: lww, database: 0, prefixes: [" +
+                         prefixes + "]}\n")));
+}
+
+TEST(PrefixCountsTest, AThousandPrefixesAddNoAllocationAndFewComparisons) {
+  CountedNode plain(WithPrefixes(0));
+  CountedNode divided(WithPrefixes(999));
+  for (const std::vector<Bytes>& words :
+       std::vector<std::vector<Bytes>>{{"SET", "key:1", "v"},
+                                       {"GET", "key:1"},
+                                       {"HSET", "key:2", "f", "v"},
+                                       {"INCR", "key:3"}}) {
+    const Work without = plain.WorkOf(words);
+    const Work with = divided.WorkOf(words);
+    EXPECT_LE(with.allocations, without.allocations) << words[0];
+    // The connection and the node each search the sorted prefixes once.
+    EXPECT_LE(with.comparisons, without.comparisons + 30) << words[0];
+  }
 }
 
 }  // namespace

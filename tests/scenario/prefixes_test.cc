@@ -117,6 +117,46 @@ TEST_F(PrefixesTest, TheReadsOfAPipelineRunSideBySide) {
   EXPECT_LT(took_, 3 * kOneWay);
 }
 
+TEST_F(PrefixesTest, LocalCommandsDoNotPartAPipelineForTheHome) {
+  Say(2, {"SET", "k", "0"});
+  const auto alternate = [this](const RedisWords& at_home, const RedisWords& local) {
+    std::vector<RedisWords> commands;
+    for (int i = 0; i < 20; ++i) commands.insert(commands.end(), {at_home, local});
+    const std::vector<Bytes> replies = Pipe(2, commands);
+    EXPECT_LT(took_, 4 * kOneWay) << at_home[0] << ' ' << local[0];
+    return std::vector<Bytes>(replies.end() - 2, replies.end());
+  };
+  EXPECT_THAT(alternate({"INCR", "k"}, {"GET", "a:1"}), ElementsAre(":20\r\n", "$-1\r\n"));
+  EXPECT_THAT(alternate({"GET", "k"}, {"INCR", "a:1"}), ElementsAre(Text("20"), ":20\r\n"));
+  EXPECT_THAT(alternate({"GET", "k"}, {"GET", "a:1"}), ElementsAre(Text("20"), Text("20")));
+}
+
+TEST_F(PrefixesTest, NoWriteForTheHomePassesALocalWrite) {
+  Say(2, {"SET", "k", "0"});
+  EXPECT_THAT(Pipe(2, {{"INCR", "k"}, {"INCR", "a:1"}, {"GET", "k"}, {"INCR", "k"}}),
+              ElementsAre(":1\r\n", ":1\r\n", Text("1"), ":2\r\n"));
+  EXPECT_GE(took_, 4 * kOneWay);
+}
+
+TEST_F(PrefixesTest, APatternWithinAMergedPrefixIsListedWithoutTheHome) {
+  Pipe(2, {{"SET", "a:1", "x"}, {"SET", "ab", "x"}});
+  const Bytes only_local = "*1\r\n" + Text("a:1");
+  EXPECT_EQ(Say(2, {"KEYS", "a:*"}), only_local);
+  EXPECT_LT(took_, kOneWay);
+  EXPECT_EQ(Say(2, {"SCAN", "0", "MATCH", "a:?", "COUNT", "100"}),
+            "*2\r\n" + Text("0") + only_local);
+  EXPECT_LT(took_, kOneWay);
+  for (const char* const pattern : {"a*", "a[:b]*", "\\a*"})
+    EXPECT_THAT(Say(2, {"KEYS", pattern}), AllOf(HasSubstr("a:1"), HasSubstr("ab"))) << pattern;
+}
+
+TEST_F(PrefixesTest, ACommandThatMetTheCutHoldsUpItsConnectionOnlyUntilTheRegionIsCutOff) {
+  Isolate(3);
+  EXPECT_THAT(Pipe(3, {{"INCR", "id"}, {"SET", "a:1", "x"}}),
+              ElementsAre(AllOf(HasSubstr("r3 is cut off"), HasSubstr("perhaps done")), "+OK\r\n"));
+  EXPECT_LT(took_, seconds(22));
+}
+
 TEST_F(PrefixesTest, ARegionThatIsCutOffRefusesTheHomeAtOnceAndServesItsPrefixes) {
   const std::shared_ptr<RedisConnection> popper = Connect(3);
   Isolate(3);

@@ -128,11 +128,15 @@ void HomeRequests::Try(Moment now, RequestMap::iterator at) {
   ++request.tries;
 }
 
+// A request that was sent may yet get a certain answer. It ends early only in a database with
+// prefixes, where it holds up the replies of other namespaces.
 bool HomeRequests::RefuseIfCutOff(Moment now, RequestMap::iterator at,
                                   const topology::Placement& home) {
   const Request& request = at->second;
   const bool blocks = request.step.home_use == api::HomeUse::kBlocking;
-  if (request.clients.empty() || blocks || request.tries != request.redirects) return false;
+  const bool was_sent = request.tries != request.redirects;
+  if (request.clients.empty() || blocks) return false;
+  if (was_sent && ring_.routing().Of(request.space) == nullptr) return false;
   if (!reach_.IsCutOffFrom(now.monotonic, home)) return false;
   const auto found = found_in_.find(home.id);
   const bool is_here = found != found_in_.end() && found->second == ring_.self().region;
@@ -140,6 +144,11 @@ bool HomeRequests::RefuseIfCutOff(Moment now, RequestMap::iterator at,
   const std::string why =
       ring_.region().name + " is cut off from the home of namespace '" + request.step.space + "'";
   unanswered_[request.space] = {now.monotonic, why};
+  if (was_sent) {
+    given_up_ += request.clients.size();
+    Fail(now, at, Refused(api::Status::kUnavailable, why), true);
+    return true;
+  }
   for (const ClientStep& client : request.clients) {
     turn_.Reply(client.tag,
                 api::EncodeAnswer(Refused(api::Status::kUnavailable, why + "; nothing was done")));

@@ -114,13 +114,32 @@ class KeysInNamespaces : public std::enable_shared_from_this<KeysInNamespaces> {
   std::int64_t count_ = 0;
 };
 
+// Returns what all keys begin with that the call can find.
+Bytes BeginningOfMatches(const Call& call) {
+  Bytes pattern;
+  if (call.command->run.start == ScanKeys) {
+    pattern = ScanOptionsOf(call.words, std::nullopt).pattern;
+  } else if (call.command->name == "keys") {
+    pattern = call.words[1];
+  }
+  return pattern.substr(0, pattern.find_first_of("*?[\\"));
+}
+
 // Returns the places of the parts that the token allows, or else of one that it will be refused.
+// Parts without a possible match are left out, so that a merged prefix is listed without its home.
 std::vector<std::size_t> UsablePlacesOf(const Call& call) {
   std::vector<std::size_t> places;
   for (std::size_t place = 0; place < call.division->parts.size(); ++place) {
     if (MayUseSpace(*call.client, call.division->parts[place].space)) places.push_back(place);
   }
-  return places.empty() ? std::vector{call.division->PlaceOf({})} : places;
+  if (places.empty()) return {call.division->PlaceOf({})};
+  const DatabaseRouting& routing = *call.division->routing;
+  const Bytes beginning = BeginningOfMatches(call);
+  const std::size_t first = places.front();
+  std::erase_if(places, [&](std::size_t place) {
+    return !routing.serving.HasAnyOf(routing.servers[place], beginning);
+  });
+  return places.empty() ? std::vector{first} : places;
 }
 
 // Another node may know of a commit that this one has yet to hear of, but not before the hold.

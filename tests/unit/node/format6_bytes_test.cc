@@ -1,10 +1,11 @@
-// Holds what format 6 adds to the messages of a starting process to its bytes.
+// Holds what format 6 adds to messages and stored structures to its bytes.
 
 #include <gtest/gtest.h>
 
 #include "local/messages/admin_messages.h"
 #include "local/messages/loading_messages.h"
 #include "local/messages/upgrade_messages.h"
+#include "topology/topology_text.h"
 #include "unit/node/golden_structs.h"
 
 namespace meridian::node {
@@ -46,6 +47,22 @@ TEST_F(Format6BytesTest, DependenciesAndScopesOfMessages) {
   ExpectStruct("message_with_scope",
                api::ChannelQuestion{{}, {}, {"a", "b"}, {api::ChannelScope::Kind::kConfined, "c"}});
   ExpectStruct("program_with_channels", api::Program{.has_channels = {true}});
+}
+
+TEST_F(Format6BytesTest, PrefixesAndAMoveInATopology) {
+  topology::Topology topology = std::get<topology::Topology>(topology::ParseTopology(R"(epoch: 7
+regions:
+  r: {id: 1, nodes: {n: {id: 1, rack: a, host: h, http: 1, ring: 2, client: 3, redis: 4}}}
+placements:
+  p: {id: 1, replicas: {r: 1}}
+namespaces:
+  default: {id: 1, placement: p, database: 0}
+  local: {id: 2, placement: p, database: 0, prefixes: ["a:"]}
+)"));
+  topology.key_move = {topology::KeyMove::Stage::kHolding, {{0, "", {1}}}, 300, 6};
+  topology.committed_moves = 2;
+  topology.last_edit = {{3}, {5}};
+  ExpectStruct("topology_with_a_move", topology);
 }
 
 }  // namespace

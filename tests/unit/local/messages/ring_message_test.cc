@@ -280,6 +280,11 @@ const std::map<std::string, RingMessage>& Examples() {
         SubscriberCounts{
             origin, 9, {1}, 300, false, 7, true, {{{api::Topic::kPattern, "a", "b", true}, 2}}});
     all.emplace("resend_request", ResendRequest{origin, {4}, 300});
+    const ProcessId mover{{1}, Role::kNode, 2};
+    all.emplace("key_move_call", KeyMoveCall{mover, origin, 7, 300, {{4}}, 5, "ok"});
+    all.emplace("key_move_report",
+                KeyMoveReport{origin, mover, 7, 300, "no", 9, 5, {{2, "k"}}, true, {}});
+    all.emplace("region_marks_with_reach", RegionMarks{300, {}, {{2}, {3}}});
     return all;
   }();
   return kExamples;

@@ -104,6 +104,8 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RegionSubscriberCounts{}),
             '\x6a' + local::Pack(local::SubscriberCounts{}).substr(1));
   EXPECT_EQ(Pack(RegionResendRequest{}), '\x6b' + local::Pack(local::ResendRequest{}).substr(1));
+  EXPECT_EQ(Pack(RegionKeyMoveCall{}), '\x6e' + local::Pack(local::KeyMoveCall{}).substr(1));
+  EXPECT_EQ(Pack(RegionKeyMoveReport{}), '\x6f' + local::Pack(local::KeyMoveReport{}).substr(1));
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }
