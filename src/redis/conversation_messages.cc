@@ -1,7 +1,7 @@
 // The part of Conversation that lets a message follow what its connection has done before.
 
 #include "api/notices.h"
-#include "api/request_rules.h"
+#include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "base/hash.h"
 #include "redis/command_table.h"

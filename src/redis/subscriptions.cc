@@ -20,7 +20,8 @@ void Subscriptions::NoteChange(Topic topic, const Bytes& name, const Audience& a
   const bool is_first = changes_.empty();
   const auto change =
       changes_.try_emplace({topic, name, audience.space, !audience.granted.empty()}).first;
-  if ((change->second += by) == 0) changes_.erase(change);
+  change->second += by;
+  if (change->second == 0) changes_.erase(change);
   if (is_first) on_change_();
 }
 
@@ -51,7 +52,9 @@ void Subscriptions::Remove(Topic topic, const Bytes& name, const Subscriber& who
   const auto listeners = names_[At(topic)].find(name);
   NoteChange(topic, name, *listeners->second.extract(who.id()).mapped().audience, -1);
   if (listeners->second.empty()) names_[At(topic)].erase(listeners);
-  if ((accounts_[who.id()].bytes -= BytesOf(name)) == 0) accounts_.erase(who.id());
+  std::size_t& own_bytes = accounts_[who.id()].bytes;
+  own_bytes -= BytesOf(name);
+  if (own_bytes == 0) accounts_.erase(who.id());
   memory_.hold(all_bytes_ -= BytesOf(name));
 }
 

@@ -14,6 +14,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/time.h"
 #include "local/messages/notice_messages.h"
 #include "topology/ring.h"
 

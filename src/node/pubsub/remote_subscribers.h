@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 
+#include "base/time.h"
 #include "local/messages/notice_messages.h"
 #include "topology/ring.h"
 

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 
+#include "base/time.h"
 #include "homelog/entry.h"
 #include "local/messages/notice_messages.h"
 
