@@ -238,9 +238,9 @@ std::string WhatTargetRefuses(const Topology& next, const Namespace& target) {
   if (next.HomeOf(target) != nullptr) return "HTTP and native requests, and " + apart;
   const std::string merged = "lists, streams, blocking commands, a script on several slots, ";
   if (target.merge != Merge::kStrict) return merged + "and " + apart;
-  return merged + "a MULTI on several slots, " + apart +
-         ", and where several regions write also conditions, pops, renames, WATCH and scripts " +
-         "that write";
+  return merged + "a MULTI on several slots, and " + apart +
+         ". If several regions write, so are conditions, pops, renames, WATCH and scripts that " +
+         "write";
 }
 
 void DescribeTarget(const Topology& next, const Namespace& source, const Namespace& target,

@@ -61,11 +61,15 @@ void JudgeRecords(const Topology& present, const Topology& next, TopologyPlan& p
   NoteStoredIds("namespace", present.namespaces, next.namespaces, plan);
   for (const Namespace& space : next.namespaces) {
     const auto retired = std::ranges::find(present.retired, space.id, &Namespace::id);
-    if (retired != present.retired.end() && retired->placement != space.placement) {
+    // A move empties its target first.
+    const bool is_target = space.database && std::ranges::count(present.namespaces, space.database,
+                                                                &Namespace::database) != 0;
+    const bool returns = retired != present.retired.end() && !is_target;
+    if (returns && retired->placement != space.placement) {
       plan.notes.push_back("namespace " + space.name +
                            " was there before in another placement, whose rows do not move; give "
                            "it another id if it is to be empty");
-    } else if (retired != present.retired.end()) {
+    } else if (returns) {
       plan.notes.push_back("namespace " + space.name +
                            " was there before, and has its rows again; give it another id if it "
                            "is to be empty");

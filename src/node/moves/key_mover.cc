@@ -83,6 +83,7 @@ void KeyMover::BeginAnew(Moment now) {
   is_tracking_ = false;
   trackings_.clear();
   changed_.clear();
+  deferred_.clear();
   walk_ = {};
   keys_ = bytes_ = 0;
   failure_.clear();
@@ -141,7 +142,8 @@ void KeyMover::OnReport(Moment now, const local::KeyMoveReport& report) {
     BeginAnew(now);
     PlanSteps();
   } else {
-    changed_.insert(report.changed.begin(), report.changed.end());
+    std::set<local::ChangedKey>& keys = copied_ == Copied::kAll ? changed_ : deferred_;
+    keys.insert(report.changed.begin(), report.changed.end());
   }
   if (poll_.IsComplete()) wake_at_ = now.monotonic;
 }
@@ -181,8 +183,11 @@ std::string KeyMover::Progress(Moment now) const {
   const std::string awaited = poll_.Awaited();
   const bool waits = now.monotonic - step_began_ > kHoldMax / 2 && !awaited.empty();
   if (waits) return text + "; it waits for " + awaited;
-  if (now.monotonic - progressed_at_ > kMoveStuckAfter)
-    text += "; they come too fast, or in too large keys, to be copied within a hold";
+  if (copied_ == Copied::kAll && now.monotonic - progressed_at_ > kMoveStuckAfter) {
+    text +=
+        "; they come too fast, or in too large keys, to be copied within a hold. Pause their "
+        "writers, or take the move back";
+  }
   return text;
 }
 

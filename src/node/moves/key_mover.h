@@ -125,6 +125,8 @@ class KeyMover final : public local::Part {
   std::map<ProcessId, std::uint64_t> trackings_;
   std::set<local::ChangedKey> changed_;
   std::size_t copying_ = 0;  // The job has so many from the front of those.
+  // These changed during the first copy. They wait for its end, so that a busy key is copied once.
+  std::set<local::ChangedKey> deferred_;
 
   Instant rehearsal_began_{};
   Instant holds_from_{};

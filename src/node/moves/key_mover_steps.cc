@@ -93,6 +93,7 @@ void KeyMover::BeginStep(Moment now) {
     case kCommit:
       MERIDIAN_CHECK(stage_ == Stage::kHolding && is_tracking_ && copied_ == Copied::kAll);
       MERIDIAN_CHECK(!client_.HasUnknownWrite() && poll_.HasGoal() && !poll_.HasMoreKeys());
+      MERIDIAN_CHECK(deferred_.empty());
       if (changed_.empty()) return Wish(now, Stage::kErasing);
       is_step_running_ = false;
       return Prepend({kCopyChanged, kMarkTargets, kDrain});
@@ -115,7 +116,9 @@ void KeyMover::EndRound(Moment now) {
   wake_at_ = now.monotonic + std::max(kBetweenMoveRounds, waited / 10);
   // What is copied in the middle of a drain is drained again by the rehearsal or the commit.
   const bool may_copy = stage_ == Stage::kCopying && copied_ != Copied::kNothing;
-  if (may_copy && changed_.size() > kChangedKeysMax) Prepend({Step::kCopyChanged});
+  if (!may_copy || changed_.size() + deferred_.size() <= kChangedKeysMax) return;
+  changed_.merge(std::exchange(deferred_, {}));
+  Prepend({Step::kCopyChanged});
 }
 
 void KeyMover::BeginPage(Moment now) {
@@ -143,6 +146,7 @@ void KeyMover::EndWalk(Moment now) {
   if (steps_.front() == Step::kPurge && stage_ == Stage::kCopying) copied_ = Copied::kSome;
   if (steps_.front() == Step::kCopyAll) {
     copied_ = Copied::kAll;
+    changed_.merge(std::exchange(deferred_, {}));
     for (const NamespaceId id : Spaces(false)) {
       if (topology.FindPlacement(topology.FindNamespace(id)->placement)->HasLog())
         holds_from_ = std::max(holds_from_, now.monotonic + kStandbysCatchUp);

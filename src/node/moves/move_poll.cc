@@ -12,6 +12,7 @@ constexpr Duration kBetweenMoveCallsMax = std::chrono::seconds(1);
 }  // namespace
 
 void MovePoll::Begin(Moment now, std::uint64_t term, std::vector<PlacementId> placements) {
+  awaited_before_ = Awaited();
   call_ = {ring_.self(), {}, term, call_.round + 1, std::move(placements)};
   awaited_.clear();
   for (const topology::Region& region : ring_.topology().regions) {
@@ -66,6 +67,7 @@ std::string MovePoll::Awaited() const {
   if (!behind_.empty())
     return topology.NameOf(behind_.front()) + ", which lacks writes of other nodes";
   if (awaited_.empty()) return {};
+  if (repeats_ <= 1) return awaited_before_;
   const auto& [node, hindrance] = *awaited_.begin();
   return topology.NameOf(node) + (hindrance.empty() ? ", which does not answer" : ": " + hindrance);
 }

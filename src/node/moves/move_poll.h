@@ -62,6 +62,7 @@ class MovePoll {
   Dots goal_;
   std::vector<ProcessId> behind_;
   bool has_more_ = false;
+  std::string awaited_before_;  // This stands while nobody could have answered the round.
 };
 
 }  // namespace meridian::node
