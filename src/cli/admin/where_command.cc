@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cli/admin/where_in_home.h"
+#include "cli/database_namespaces.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/probe.h"
 #include "cli/text.h"
@@ -105,9 +106,10 @@ View WhereView(const topology::Topology& topology, const topology::Namespace& sp
   return view;
 }
 
-int ShowWhere(const CommonOptions& common, const WhereOptions& options) {
+int ShowWhere(const CommonOptions& common, WhereOptions options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return kExitUsage;
+  options.space = FollowPrefix(*topology, options.space, options.key);
   const topology::Namespace* const space = topology->FindNamespace(options.space);
   if (space == nullptr) return Complain("there is no namespace " + options.space), kExitUsage;
   return Show([&] { return WhereView(*topology, *space, options); }, options.view, common.color);

@@ -202,7 +202,8 @@ const Namespace* DatabaseLayout::OwnerOf(std::uint32_t database, ByteView prefix
   const std::vector<const Namespace*> databases = topology::DatabasesOf(topology);
   const Namespace* owner = database < databases.size() ? databases[database] : nullptr;
   for (const Namespace& space : topology.namespaces) {
-    if (space.database == database && !prefixes.contains(space.id)) owner = &space;
+    if (space.database == database && !prefixes.contains(space.id) && !space.is_leaving)
+      owner = &space;
   }
   std::size_t longest = 0;
   for (const auto& [id, list] : prefixes) {

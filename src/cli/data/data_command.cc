@@ -58,7 +58,7 @@ int Get(const CommonOptions& common, const DataOptions& options) {
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
   return ShowRead(
-      session->Keep(session->client->Get(options.space, options.key, session->call)),
+      session->Keep(session->client->Get(session->space, options.key, session->call)),
       {"'" + Escaped(options.key) + "' in " + session->region,
        "meridian put " + ShellQuoted(options.key) + " VALUE" + session->PlaceWords(), options.raw});
 }
@@ -74,9 +74,9 @@ int Put(const CommonOptions& common, DataOptions options) {
   if (!session) return kExitUsage;
   session->call.context = options.context;
   session->call.expires_in = std::chrono::seconds(options.ttl_s);
-  return ShowWritten(
-      session->Keep(session->client->Put(options.space, options.key, options.value, session->call)),
-      options.raw);
+  return ShowWritten(session->Keep(session->client->Put(session->space, options.key, options.value,
+                                                        session->call)),
+                     options.raw);
 }
 
 int Delete(const CommonOptions& common, const DataOptions& options) {
@@ -85,7 +85,7 @@ int Delete(const CommonOptions& common, const DataOptions& options) {
   if (!session) return kExitUsage;
   session->call.context = options.context;
   return ShowWritten(
-      session->Keep(session->client->Delete(options.space, options.key, session->call)),
+      session->Keep(session->client->Delete(session->space, options.key, session->call)),
       options.raw);
 }
 

@@ -5,6 +5,7 @@
 #include "base/printable.h"
 #include "cli/connect.h"
 #include "cli/data/text_file.h"
+#include "cli/database_namespaces.h"
 #include "cli/exit_codes.h"
 #include "cli/level_option.h"
 #include "cli/text.h"
@@ -37,12 +38,15 @@ void ShowSiblings(const ClientAnswer& answer, const ShownRead& shown) {
 std::unique_ptr<Session> Session::Open(const CommonOptions& common, const KeyOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return nullptr;
+  const std::string space = options.follows_prefixes && !options.key.empty()
+                                ? FollowPrefix(*topology, options.space, options.key)
+                                : options.space;
   const topology::Region* region =
-      DataRegionOrComplain(*topology, options.region, options.space, options.fails_over);
+      DataRegionOrComplain(*topology, options.region, space, options.fails_over);
   if (region == nullptr) return nullptr;
   auto session = std::make_unique<Session>();
   session->region = region->name;
-  session->space = options.space;
+  session->space = space;
   session->key = options.key;
   session->call.level = options.level;
   session->call.replicas = options.replicas;

@@ -29,6 +29,7 @@ struct KeyOptions {
   std::string session_file;  // empty: none
   bool fails_over = true;    // Without a region, a silent one is passed over.
   bool allows_empty_key = false;
+  bool follows_prefixes = true;  // The key's prefix chooses among the namespaces of a database.
 };
 
 // KEY, --region, --namespace, --level, --replicas, --sloppy, --timeout-ms and --session.
