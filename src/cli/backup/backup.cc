@@ -13,6 +13,7 @@
 #include "cli/backup/home_backup.h"
 #include "cli/backup/home_progress.h"
 #include "cli/backup/lost_data.h"
+#include "cli/backup/moved_since.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
@@ -139,6 +140,7 @@ Result<Done> DescribeBackup(Manifest& manifest, const topology::Topology& began_
   const Result<InForce> told = InForceIn(region);
   if (!told) return told.failure();
   const topology::Topology& now = told->topology;
+  if (auto still = RequireNoMoveSince(began_under, now); !still) return still;
   const auto is_renamed = [&](const topology::Namespace& space) {
     const topology::Namespace* const same_id = now.FindNamespace(space.id);
     return same_id != nullptr && same_id->name != space.name;
@@ -287,6 +289,7 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   const topology::Topology& topology = told->everybody;
   const topology::Region* const region = RegionOrComplain(topology, named->name);
   if (region == nullptr) return kExitUsage;
+  if (const auto still = RequireNoMove(topology); !still) return BackupFailed(still.error());
   const bool is_of_system = options.region.empty();
   if (const auto whole = is_of_system ? RequireEveryNamespace(topology, *region) : Done{}; !whole)
     return BackupFailed(whole.error());

@@ -98,7 +98,7 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   restore->add_flag("--undelete", options->undeletes,
                     "With --key or --namespace: also restore data deleted since the backup");
   restore->add_flag("--force", options->forces,
-                    "Restore counters although they could then count twice");
+                    "Restore although counters could count twice, or moved keys be missing");
   restore
       ->add_option("--without", options->without, "Skip a namespace that cannot be restored here")
       ->allow_extra_args(false)

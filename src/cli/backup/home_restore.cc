@@ -13,6 +13,7 @@
 #include "cli/backup/admin_records.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/home_progress.h"
+#include "cli/backup/moved_since.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/exit_codes.h"
@@ -42,6 +43,7 @@ class HomeRestoration {
                   const std::vector<api::NamespaceMatch>& matches, const topology::Region& region)
       : terms_(terms),
         home_(home),
+        matches_(matches),
         target_(*terms.target.FindPlacement(matches.front().target.placement)),
         nodes_(terms.target, region, &terms.folder.cap()),
         restore_([this](const api::HomeBackupStep& step) { return nodes_.AskHome(step); },
@@ -58,6 +60,10 @@ class HomeRestoration {
 
   // Requires a look, and returns the exit code.
   int Run(const api::HomeBackupResult& look, bool replaces) {
+    for (const api::NamespaceMatch& match : matches_) {
+      const std::string why = ObjectionToSnapshot(terms_.saved, terms_.target, match);
+      if (!why.empty()) return Complain(why), kExitUsage;
+    }
     for (const auto& [from, to] : ids_) {
       const std::uint64_t keys = StateIn(look.databases, to).keys;
       if (keys == 0 || replaces) continue;
@@ -144,6 +150,7 @@ class HomeRestoration {
 
   const HomeRestoreTerms& terms_;
   const SavedHome& home_;
+  const std::vector<api::NamespaceMatch> matches_;
   const topology::Placement& target_;
   RegionCopies nodes_;
   api::HomeRestore restore_;

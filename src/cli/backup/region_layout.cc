@@ -26,6 +26,14 @@ topology::Layout LayoutAfter(topology::Topology next, const topology::Tables& pr
   return layout;
 }
 
+// No file has these, and a region that was merely out of reach goes on counting from them.
+topology::Topology WithSavedMoves(topology::Topology restored, const api::SavedRegion& backup) {
+  if (!backup.topology || backup.topology->epoch != restored.epoch) return restored;
+  restored.committed_moves = backup.topology->committed_moves;
+  restored.last_edit = backup.topology->last_edit;
+  return restored;
+}
+
 }  // namespace
 
 bool AllRegionsAnswer(const topology::Topology& topology) {
@@ -38,7 +46,8 @@ api::RestoredLayout LayoutForRestore(const topology::Topology& file, const api::
                                      Format backup_format) {
   if (const auto told = AskAllRegions(file).newest)
     return {LayoutAfter(told->topology, told->serving.tables), told->format, true};
-  return {LayoutAfter(api::TopologyFromNothing(file, backup), {}), backup_format, false};
+  return {LayoutAfter(WithSavedMoves(api::TopologyFromNothing(file, backup), backup), {}),
+          backup_format, false};
 }
 
 Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId region) {

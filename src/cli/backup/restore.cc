@@ -18,6 +18,7 @@
 #include "cli/backup/region_layout.h"
 #include "cli/backup/restore_by_writes.h"
 #include "cli/backup/saved_revocations.h"
+#include "cli/database_namespaces.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/text.h"
@@ -136,6 +137,10 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   // A restore that is refused leaves the nodes as they are, so it is planned before they are told.
   Result<api::RestorePlan> plan = PlanRegionRestore(backup.saved, layout.layout.topology, request);
   if (!plan) return BackupFailed(plan.error());
+  const auto is_whole = plan->method == api::RestoreMethod::kRows && !options.forces
+                            ? RequireMovedKeysElsewhere(backup, *plan, layout.layout.topology)
+                            : Done{};
+  if (!is_whole) return BackupFailed(is_whole.error());
   if (!layout.is_in_force) {
     std::printf("no node reports a topology, so the file's is used: epoch %s\n",
                 std::to_string(layout.layout.epoch().value).c_str());
@@ -193,9 +198,17 @@ void WarnOfLaterRun(const BackupFolder& folder, std::uint64_t latest) {
            std::to_string(latest) + " is used");
 }
 
+// A key is looked for in the namespace that had its prefix, unless the operator matches the names.
+std::string SavedNamespaceFor(const RestoreOptions& options, const api::SavedRegion& saved) {
+  const topology::Namespace* const named =
+      saved.topology ? saved.topology->FindNamespace(options.space) : nullptr;
+  if (named == nullptr || options.key.empty() || !options.renames.empty()) return options.space;
+  return NamespaceOfKey(*saved.topology, *named, options.key).name;
+}
+
 }  // namespace
 
-int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options) {
+int RestoreFromBackup(const CommonOptions& common, RestoreOptions options) {
   io::FitAllocatorTo(kRestoreAllocatorBytes, /*cores=*/1);
   const Result<BackupFolder> opened = OpenBackupPlace(options.place);
   if (!opened) return BackupFailed(opened.error());
@@ -218,6 +231,7 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
   if (options.shows_topology) return ShowSavedTopology(*manifest);
   Result<api::SavedRegion> saved = SavedRegionOf(*manifest, options.saved_topology);
   if (!saved) return BackupFailed(saved.error());
+  options.space = SavedNamespaceFor(options, *saved);
   const std::string only = options.is_of_keys ? options.space : "";
   if (const auto renamed = api::RenameSaved(*saved, options.renames, only); !renamed)
     return BackupFailed(renamed.error());

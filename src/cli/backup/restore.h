@@ -34,6 +34,6 @@ struct RestoreOptions : KeyOptions {
 };
 
 // Returns the exit code.
-int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options);
+int RestoreFromBackup(const CommonOptions& common, RestoreOptions options);
 
 }  // namespace meridian::cli

@@ -11,6 +11,8 @@
 #include "base/hash.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/key_restore.h"
+#include "cli/backup/moved_keys_filter.h"
+#include "cli/backup/moved_since.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
@@ -39,6 +41,19 @@ bool IsProvedNew(const topology::Topology& target, RegionId first, crdt::Partiti
                                                 [&](const auto& one) {
                                                   return one.first == first || has_none(one.first);
                                                 });
+}
+
+// Returns false if the backup has no rows of the namespace's placement.
+Result<bool> IsNewToNamespace(const OpenBackup& backup, const api::NamespaceMatch& match,
+                              RegionId region, const topology::Topology& target) {
+  const auto file =
+      std::ranges::find(backup.manifest.files, match.saved.placement,
+                        [](const BackupFile& one) { return one.partition.placement; });
+  if (file == backup.manifest.files.end()) return false;
+  FetchedFiles files(backup.folder);
+  const auto seen = SeenByChain(files, SavedPartition::Of(backup.manifest, file->partition));
+  if (!seen) return seen.failure();
+  return IsProvedNew(target, region, file->partition, *seen);
 }
 
 int ReportWritten(const KeysRestored& figures) {
@@ -113,6 +128,9 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
                 const RestoreLock& lock, bool adds) {
   options.region = target.FindRegion(plan.region)->name;
   options.allows_empty_key = true;
+  options.follows_prefixes = false;
+  // The default namespace may be in a home, for which there is no session.
+  if (!plan.matches.empty()) options.space = plan.matches.front().target.name;
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
   for (const api::NamespaceMatch& match : plan.matches) {
@@ -127,6 +145,7 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
     std::erase_if(partitions, [&](crdt::PartitionKey one) { return one.partition != of_key; });
   }
   KeysRestored figures;
+  MovedKeysFilter moved(target, options.key);
   std::optional<bool> is_new;  // The first partition with rows decides.
   const auto restore = [&](crdt::PartitionKey partition, std::size_t) {
     const auto write = [&](const crdt::SeenVector& seen, const WholeKeys& rows) -> Result<Done> {
@@ -136,8 +155,9 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
         const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
         if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, seen);
         const KeyRules rules{fills || *is_new, options.is_of_keys, adds};
-        if (auto done = RestoreKeys(*session, lock, match, rows, rules, figures); !done)
-          return done;
+        const std::optional<WholeKeys> served = moved.ServedOf(rows, match);
+        auto done = RestoreKeys(*session, lock, match, served ? *served : rows, rules, figures);
+        if (!done) return done;
       }
       return Done{};
     };
@@ -146,6 +166,7 @@ int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenB
   const auto done = ForPartitions(
       "restore " + (options.is_of_keys ? options.space : options.region), partitions, 1, restore);
   if (!done) return RestoreFailed(done.error(), figures.may_have_written);
+  if (moved.Report()) return std::max<int>(ReportWritten(figures), kExitNo);
   if (options.is_of_keys &&
       figures.written + figures.equal + figures.left_deleted + figures.failed_keys == 0)
     return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
@@ -221,19 +242,47 @@ Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan&
                                const topology::Topology& target) {
   const std::set<std::string> logged = RestoresLoggedSince(target, backup.manifest.began_ms);
   for (const api::NamespaceMatch& match : plan.matches) {
-    const auto file =
-        std::ranges::find(backup.manifest.files, match.saved.placement,
-                          [](const BackupFile& one) { return one.partition.placement; });
-    if (!logged.contains(LoggedDetailOf(match.target.name)) || file == backup.manifest.files.end())
-      continue;
-    FetchedFiles files(backup.folder);
-    const auto seen = SeenByChain(files, SavedPartition::Of(backup.manifest, file->partition));
-    if (!seen) return seen.failure();
-    if (!IsProvedNew(target, plan.region, file->partition, *seen)) continue;
+    if (!logged.contains(LoggedDetailOf(match.target.name))) continue;
+    const Result<bool> is_new = IsNewToNamespace(backup, match, plan.region, target);
+    if (!is_new) return is_new.failure();
+    if (!*is_new) continue;
     return Fail(ErrorCode::kInvalidArgument,
                 "namespace " + match.target.name +
                     " was restored into this new system by writes, so its counters would count "
                     "twice. Restore each namespace with --namespace, or accept that with --force");
+  }
+  return Done{};
+}
+
+// If this system has moved the saved keys itself, it has also deleted them from their former
+// namespace, and the saved rows yield to that.
+Result<Done> RequireMovedKeysElsewhere(const OpenBackup& backup, const api::RestorePlan& plan,
+                                       const topology::Topology& target) {
+  const std::uint32_t saved_moves =
+      backup.saved.topology ? backup.saved.topology->committed_moves : 0;
+  const auto is_held_elsewhere = [&](const topology::Namespace& space) {
+    return std::ranges::any_of(
+        target.FindPlacement(space.placement)->replicas, [&](const auto& holder) {
+          return holder.first != plan.region && IsReachable(*target.FindRegion(holder.first));
+        });
+  };
+  for (const api::NamespaceMatch& match : plan.matches) {
+    if (!backup.saved.filled.contains(match.saved.id)) continue;
+    std::set<NamespaceId> judged;
+    for (const MovedPrefix& moved : PrefixesLostSince(backup.saved, target, match)) {
+      if (!judged.insert(moved.other->id).second) continue;
+      const bool may_have_them =
+          target.committed_moves > saved_moves && is_held_elsewhere(*moved.other);
+      const Result<bool> lacks_them =
+          may_have_them ? IsNewToNamespace(backup, match, plan.region, target) : true;
+      if (!lacks_them) return lacks_them.failure();
+      if (!*lacks_them) continue;
+      return Fail(ErrorCode::kInvalidArgument,
+                  "saved keys of namespace " + match.target.name + " would be lost, because " +
+                      moved.text + ", and no other region has that. Start the nodes with the " +
+                      "file that --show-topology prints, restore, and then apply this one. Or " +
+                      "restore without those keys, with --force");
+    }
   }
   return Done{};
 }

@@ -16,4 +16,8 @@ int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
 Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan& plan,
                                const topology::Topology& target);
 
+// Fails if saved rows have a prefix that has moved since, unless another region has those keys.
+Result<Done> RequireMovedKeysElsewhere(const OpenBackup& backup, const api::RestorePlan& plan,
+                                       const topology::Topology& target);
+
 }  // namespace meridian::cli
