@@ -160,6 +160,8 @@ TEST_F(DiagnosisTest, WhatANodeSaysOfItselfHasItsRunbook) {
        ""},
       {R"({"problems": {"link": "us-east-1 gets nothing: docs/runbooks/a-node-is-down.md"}})",
        "us-east-1 gets nothing.", "a-node-is-down"},
+      {R"({"problems": {"move of keys": "the move of keys does not end: it waits for a"}})",
+       "The move of keys does not end.", "a-change-does-not-end"},
       {R"({"damaged_stores": 1})", "us-east-1 has salvaged damaged files.", "a-disk-is-damaged"},
       {R"({"why_cut_off": "others serve"})", "us-east is cut off from the others.", "lag-grows"},
       {R"({"hints": {"rows": 3, "oldest_seconds": 1000, "for": {"us-east-2": {}}}})",

@@ -1,7 +1,9 @@
 #include "cli/admin/region_progress.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "base/printable.h"
 #include "cli/admin/region_states.h"
 #include "cli/text.h"
 
@@ -38,6 +40,11 @@ std::string AwaitedText(const json& progress) {
   return names.empty() ? "" : ", waiting for " + names;
 }
 
+// Only the node that drives a move knows it.
+std::string MoveProgressIn(const json& page) {
+  return page.contains("key_move") ? page["key_move"].value("progress", "") : "";
+}
+
 }  // namespace
 
 std::uint64_t EpochOf(const json& page) {
@@ -53,7 +60,9 @@ json RegionProgress(const std::vector<json>& pages) {
   if (furthest.is_null()) return furthest;
   json sum = json::object();
   for (const json& page : pages) {
-    if (page.is_object() && EpochOf(page) == EpochOf(furthest)) AddMoving(page, sum);
+    if (!page.is_object() || EpochOf(page) != EpochOf(furthest)) continue;
+    AddMoving(page, sum);
+    if (!MoveProgressIn(page).empty()) furthest["key_move"] = page["key_move"];
   }
   furthest["moving"] = std::move(sum);
   return furthest;
@@ -69,6 +78,7 @@ std::string ProgressLine(const std::string& region, const json& progress,
     return line + ", has not heard of epoch " + std::to_string(newest_epoch) + " yet";
   }
   if (progress.value("complete", false)) return line + ", complete";
+  if (progress.contains("key_move")) line += ", moving keys";
   for (const json& name : progress.value("giving_up", json::array())) {
     line += ", giving up placement " + name.get<std::string>() + " (see `meridian region status`)";
   }
@@ -92,6 +102,22 @@ std::string ProgressLine(const std::string& region, const json& progress,
     line += ", " + std::to_string(NumberAt(moving, "left_ms") / 1000) + " s left";
   }
   return line;
+}
+
+std::string KeyMoveLines(const json& regions) {
+  const auto newest =
+      std::max_element(regions.begin(), regions.end(), [](const json& one, const json& other) {
+        return std::pair(EpochOf(one), MoveProgressIn(one)) <
+               std::pair(EpochOf(other), MoveProgressIn(other));
+      });
+  if (newest == regions.end() || !newest->contains("key_move")) return {};
+  const json& move = newest->at("key_move");
+  const std::string progress = MoveProgressIn(*newest);
+  std::string text = "move of keys: " + move.value("stage", "?") +
+                     (progress.empty() ? "" : "; " + Printable(progress)) + '\n';
+  for (const json& keys : move.value("pending", json::array()))
+    text += "  " + Printable(keys.get<std::string>()) + '\n';
+  return text;
 }
 
 }  // namespace meridian::cli

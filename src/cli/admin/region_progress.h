@@ -24,6 +24,10 @@ nlohmann::json RegionProgress(const std::vector<nlohmann::json>& pages);
 std::string ProgressLine(const std::string& region, const nlohmann::json& progress,
                          std::uint64_t newest_epoch);
 
+// Describes the move of keys that the newest of the regions tell, or returns an empty text.
+// `regions` has the progress of each by its name.
+std::string KeyMoveLines(const nlohmann::json& regions);
+
 std::uint64_t EpochOf(const nlohmann::json& page);
 
 }  // namespace meridian::cli

@@ -9,6 +9,7 @@
 
 #include "base/capability.h"
 #include "cli/admin/consent.h"
+#include "cli/admin/key_move_survey.h"
 #include "cli/admin/order.h"
 #include "cli/admin/reachability.h"
 #include "cli/admin/region_progress.h"
@@ -76,6 +77,7 @@ bool Show(const topology::Topology& topology, const ChangeOptions& options, std:
         complete && !look.is_null() && look.value("complete", false) && EpochOf(look) == newest;
     text += ProgressLine(region.name, look, newest) + "\n";
   }
+  text += KeyMoveLines(all);
   if (options.as_json) text = all.dump(2) + "\n";
   if (text != shown) std::fputs(text.c_str(), stdout);
   std::fflush(stdout);
@@ -155,10 +157,11 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   int exit_code = kExitOk;
   const auto told = DecidersOrComplain(common, exit_code);
   if (!told) return exit_code;
-  const auto [next, plan] = topology::PlanFile(told->serving, *file);
+  auto [next, plan] = topology::PlanFile(told->serving, *file);
+  const bool moves_keys = !SurveyKeyMove(told->serving.topology, next, plan).empty();
   for (const std::string& refusal : plan.refusals) Complain(refusal);
   if (!plan.refusals.empty()) return kExitNo;
-  if (!has_epoch) PrintPlan(told->serving.topology, next, plan);
+  if (!has_epoch || moves_keys) PrintPlan(told->serving.topology, next, plan);
   if (const auto refused = RefusalFor(RisksOf(*told, plan, next), options.yes)) return *refused;
   ChangeOptions order = options;
   if (!has_epoch) order.version = next.epoch.value;

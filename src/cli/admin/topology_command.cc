@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "base/printable.h"
+#include "cli/admin/key_move_survey.h"
 #include "cli/admin/size_survey.h"
 #include "cli/admin/take_over_command.h"
 #include "cli/admin/topology_change.h"
@@ -19,6 +20,7 @@
 #include "topology/links.h"
 #include "topology/merge_settings.h"
 #include "topology/next_topology.h"
+#include "topology/prefix_settings.h"
 #include "topology/size_settings.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
@@ -67,6 +69,8 @@ void Describe(const std::string& file, const topology::Topology& topology) {
     if (space.linearizable) where += "; linearizable";
     if (space.allow_flush) where += "; allows FLUSHDB";
     if (!space.keyspace_events.empty()) where += "; notifies " + space.keyspace_events;
+    if (space.database && !space.prefixes.empty())
+      where += "; database " + std::to_string(*space.database) + PrefixesText(space);
     std::printf("  namespace %-9s %s, %s; %s\n", space.name.c_str(),
                 space.policy == topology::Policy::kLww ? "lww" : "siblings",
                 space.durability == topology::Durability::kSync ? "sync" : "os", where.c_str());
@@ -154,14 +158,17 @@ int Plan(const CommonOptions& common, const PlanOptions& options) {
   if (before.epoch == Epoch{}) {
     before.epoch = {std::max<std::uint64_t>(file->topology.epoch.value, 2) - 1};
   }
-  const auto [next, plan] = topology::PlanFile(present.layout, *file);
+  auto [next, plan] = topology::PlanFile(present.layout, *file);
+  const nlohmann::json moved_keys =
+      present.is_in_force ? SurveyKeyMove(before, next, plan) : nlohmann::json::array();
   const PartitionSizes sizes = options.offline ? PartitionSizes{} : AskSizes(before, next, plan);
   if (options.as_json) {
     nlohmann::json json = PlanJson(plan, sizes);
     json["from_epoch"] = before.epoch.value;
     json["to_epoch"] = next.epoch.value;
     json["as_the_ring_is"] = present.is_in_force;
-    std::printf("%s\n", json.dump(2).c_str());
+    json["moved_keys"] = moved_keys;
+    std::printf("%s\n", json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace).c_str());
   } else {
     if (!present.caveat.empty()) std::printf("%s\n", present.caveat.c_str());
     std::printf("epoch %llu to %llu\n%s", static_cast<unsigned long long>(before.epoch.value),
@@ -206,7 +213,7 @@ void AddTopologyCommand(CLI::App& app, const CommonOptions& common, int& exit_co
                  "Contact no node; assume a new system with the current topology file");
   plan->footer(
       "Sizes are the nodes' estimates. Times are lower bounds: transfers are slower under load.\n"
-      "Nothing is changed.\n"
+      "Keys that would move to another namespace are listed and counted. Nothing is changed.\n"
       "Exit status: 1 if the change would be refused; the reason is shown.\n"
       "Example:\n"
       "  meridian topology plan next.yaml");

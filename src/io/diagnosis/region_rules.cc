@@ -168,6 +168,9 @@ class RegionRules {
     for (const auto& problem : problems.items()) {
       if (problem.key() == "disk" || problem.key() == "space") continue;
       OfProblem(WordsIn(problems, problem.key()));
+      if (problem.key() != "move of keys") continue;
+      found_.back().runbook = "a-change-does-not-end";
+      found_.back().problem += ": docs/runbooks/a-change-does-not-end.md";
     }
     if (const std::string why = WordsIn(status, "why_cut_off"); !why.empty()) {
       Add(Level::kBad, 1, region_.name + " is cut off from the others.",
