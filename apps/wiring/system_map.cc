@@ -1,12 +1,15 @@
 #include "wiring/system_map.h"
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "topology/databases.h"
+#include "topology/key_moves.h"
 
 namespace meridian::apps {
 namespace {
@@ -60,8 +63,34 @@ json RegionsOf(const topology::Topology& topology) {
   return regions;
 }
 
+// Returns the prefixes that each namespace of a divided database serves, among them the empty one.
+std::map<NamespaceId, std::set<std::string>> ServedPrefixesOf(const topology::Ring& ring) {
+  const topology::Topology& topology = ring.topology();
+  std::vector<topology::KeyRoute> routes = StatedRoutesOf(topology);
+  if (topology.key_move)
+    routes.insert(routes.end(), topology.key_move->former.begin(), topology.key_move->former.end());
+  std::map<NamespaceId, std::set<std::string>> served;
+  for (const topology::KeyRoute& route : routes) {
+    if (const DatabaseRouting* const routing = ring.routing().Of(route.space))
+      served[routing->ServerOf(route.prefix)].insert(route.prefix);
+  }
+  return served;
+}
+
+json KeyMoveOf(const topology::Topology& topology, const topology::KeyMove& move) {
+  json pending = json::array();
+  for (const topology::MovedKeys& keys : PendingKeysOf(topology))
+    pending.push_back(MovedKeysText(topology, keys));
+  const topology::Region* const decides = topology.DecidingRegion();
+  return {{"stage", NameOf(move.stage)},
+          {"pending", pending},
+          {"region", decides == nullptr ? "" : decides->name}};
+}
+
 // With how many copies in each region.
-json NamespacesOf(const topology::Topology& topology) {
+json NamespacesOf(const topology::Ring& ring) {
+  const topology::Topology& topology = ring.topology();
+  const auto prefixes = ServedPrefixesOf(ring);
   json namespaces = json::array();
   const std::map<NamespaceId, std::uint16_t> databases = topology::DatabaseNumbersOf(topology);
   for (const topology::Namespace& space : topology.namespaces) {
@@ -74,6 +103,8 @@ json NamespacesOf(const topology::Topology& topology) {
                           {"is_in_home", topology.FindPlacement(space.placement)->IsHome()}});
     if (const auto number = databases.find(space.id); number != databases.end())
       namespaces.back()["database"] = number->second;
+    if (const auto served = prefixes.find(space.id); served != prefixes.end())
+      namespaces.back()["prefixes"] = served->second;
   }
   return namespaces;
 }
@@ -99,12 +130,14 @@ void AddResidency(io::SystemMap& map, const topology::Topology& topology, Region
 
 io::SystemMap MapOf(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
-  const json facts{{"system", topology.system},
-                   {"epoch", topology.epoch.value},
-                   {"asked", topology.NameOf(ring.self())},
-                   {"regions", RegionsOf(topology)},
-                   {"namespaces", NamespacesOf(topology)}};
-  io::SystemMap map{topology.system, facts.dump(), {}};
+  json facts{{"system", topology.system},
+             {"epoch", topology.epoch.value},
+             {"asked", topology.NameOf(ring.self())},
+             {"regions", RegionsOf(topology)},
+             {"namespaces", NamespacesOf(ring)}};
+  if (topology.key_move) facts["key_move"] = KeyMoveOf(topology, *topology.key_move);
+  io::SystemMap map{
+      topology.system, facts.dump(-1, ' ', false, json::error_handler_t::replace), {}};
   AddProcesses(map, topology, false);
   if (ring.former_topology() != nullptr) AddProcesses(map, *ring.former_topology(), true);
   AddResidency(map, topology, ring.self().region);

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 
 import { Browser } from "./browser.mjs";
@@ -85,6 +86,25 @@ async function showsEveryTypeOfAHome() {
   assert.match((await lookUp("text")).cells[0], /^Ada expires in 1[45] min/);
 }
 
+async function followsPrefixesAndShowsAMove() {
+  redis("set", "mail:1", "Ada");
+  await browser.evaluate(`space.value = "app"`);
+  assert.deepEqual((await lookUp("mail:1")).cells, ["Ada"]);
+  assert.match(await browser.evaluate("found.innerText"), /This key belongs to namespace mail\./);
+
+  const file = `${process.env.MERIDIAN_HOME}/next.yaml`;
+  writeFileSync(file, meridian("topology", "show").replace(/^epoch.*\n/m, "").replace(`["mail:"]`, `["mail:", "stock"]`));
+  meridian("dev", "kill", "us-east-gw-1");
+  meridian("topology", "apply", file, "--yes");
+  await browser.until(`!move.hidden && /"stock" of database 0 moves.*copying:.*it waits for/s.test(move.innerText)`);
+  await browser.evaluate(`space.value = "mail"`);
+  await lookUp("stock");
+  assert.match(await browser.evaluate("found.innerText"), /This key belongs to namespace app\./);
+  meridian("dev", "up");
+  await browser.until("move.hidden");
+  assert.deepEqual((await lookUp("stock")).cells, [redis("get", "stock")]);
+}
+
 async function saysThatContactIsLost() {
   await browser.until(`document.querySelector("#verdict h1").innerText === "All is well."`);
   for (const name of ["us-east-1", "us-east-gw-1"]) meridian("dev", "kill", name);
@@ -104,6 +124,7 @@ try {
   await showsWhatRedisShows();
   await findsEveryDifference();
   await showsEveryTypeOfAHome();
+  await followsPrefixesAndShowsAMove();
   await saysThatContactIsLost();
   assert.deepEqual(browser.errors, []);
 } finally {

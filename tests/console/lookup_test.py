@@ -18,7 +18,8 @@ def main():
     text = topology_text(
         "lookup", 1, processes, {"default": "policy: siblings", "app": "policy: lww, database: 0"},
         placements=["queues: {id: 2, replicas: {eu-west: 1}, home: eu-west}"],
-        other_namespaces=["jobs: {id: 9, placement: queues, database: 1}"])
+        other_namespaces=["jobs: {id: 9, placement: queues, database: 1}",
+                          'mail: {id: 10, placement: queues, database: 0, prefixes: ["mail:"]}'])
     [near], [far] = nodes_of(processes, "us-east"), nodes_of(processes, "eu-west")
     with temporary_sandbox(Path(sys.argv[1]), text, "--wan-delay-ms", "5",
                            "--wan-port", str(base + 90), command_seconds=60) as box:

@@ -7,6 +7,7 @@ import { duration, printable } from "./format.js";
 import { Histories } from "./history.js";
 import { homeRow, homesOf } from "./homes.js";
 import { hottest } from "./hot.js";
+import { keyMoveOf } from "./key_move.js";
 import { linkTable } from "./links.js";
 import { lookUp } from "./lookup.js";
 import { mapOf } from "./map.js";
@@ -106,6 +107,7 @@ function showAll() {
   show(at("map"), mapOf(model, levels, Math.min(at("map").clientWidth, MAP_MAX)));
   show(at("lags"), linkTable(model.links));
   show(at("regions"), model.regions.map((region) => regionCard(region, levels[region.name] ?? "good", model)));
+  at("move").hidden = !model.key_move;
   const homes = homesOf(model);
   at("homes").hidden = at("to-homes").hidden = !homes.length;
   show(at("home-list"), homes.length ? [table(["Home", "Region", "State", "Standbys"], homes.map(homeRow))] : []);
@@ -136,6 +138,7 @@ function refresher(place, subject, pauseMs, work) {
 }
 
 const refreshEvents = refresher(at("events"), "the audit log", EVENTS_EVERY_MS, auditLog);
+const refreshMove = refresher(at("move-progress"), "the move", 0, () => keyMoveOf(model));
 const refreshPlots = refresher(at("plot-error"), "the history", 0, async () => {
   await histories.refresh(model.processes.filter(({ status }) => status).map(({ name }) => name));
   plot();
@@ -154,6 +157,7 @@ async function look() {
     before = system;
     trouble = "";
     showAll();
+    void refreshMove();
     void refreshPlots();
     void refreshEvents();
   } catch (error) {

@@ -8,7 +8,7 @@ import { contentsOf, ENTRIES_MAX, partOfHome } from "./key_contents.js";
 /**
  * @typedef {import("./key_contents.js").Part} Part
  * @typedef {{name: string, nodes: {name: string, status?: {ready: boolean}}[]}} Region
- * @typedef {{name: string, copies: Record<string, number>, database?: number, is_in_home?: boolean}} Namespace
+ * @typedef {{name: string, copies: Record<string, number>, database?: number, is_in_home?: boolean, prefixes?: string[]}} Namespace
  * @typedef {object} Answer
  * @property {string} region
  * @property {string} [refusal]
@@ -91,13 +91,36 @@ async function lookUpInHome(regions, space, key) {
 }
 
 /**
- * The regions that hold the namespace are asked at once.
- * @param {{namespaces: Namespace[], regions: Region[]}} model
- * @param {string} space
+ * In a divided database, a key belongs to the namespace with its longest prefix.
+ * @param {Namespace[]} namespaces
+ * @param {string} chosen
  * @param {string} key
  */
-export async function lookUp(model, space, key) {
-  const { copies, is_in_home: isInHome } = /** @type {Namespace} */ (model.namespaces.find(({ name }) => name === space));
+function namespaceOf(namespaces, chosen, key) {
+  const named = /** @type {Namespace} */ (namespaces.find(({ name }) => name === chosen));
+  const routes = namespaces.filter(({ database }) => database === named.database)
+    .flatMap((space) => (space.prefixes ?? []).filter((prefix) => key.startsWith(prefix)).map(({ length }) => ({ space, length })));
+  return routes.sort((a, b) => b.length - a.length)[0]?.space ?? named;
+}
+
+/**
+ * @param {{namespaces: Namespace[], regions: Region[]}} model
+ * @param {string} chosen
+ * @param {string} key
+ */
+export async function lookUp(model, chosen, key) {
+  const space = namespaceOf(model.namespaces, chosen, key);
+  const note = space.name === chosen ? [] : [make("p", { class: "quiet" }, `This key belongs to namespace ${space.name}.`)];
+  return [...await lookUpIn(model, space, key), ...note];
+}
+
+/**
+ * The regions that hold the namespace are asked at once.
+ * @param {{regions: Region[]}} model
+ * @param {Namespace} namespace
+ * @param {string} key
+ */
+async function lookUpIn(model, { name: space, copies, is_in_home: isInHome }, key) {
   const regions = model.regions.filter(({ name }) => copies[name]);
   if (isInHome) return lookUpInHome(regions, space, key);
   const answers = await Promise.all(regions.map((region) => askRegion(region, space, key)));
