@@ -76,6 +76,10 @@ Result<KeyPageOfStore> Mirror::ScanBatch(const ScanPosition& at) {
     if (batch.cursor == "0" || batch.keys.size() >= wanted || bytes >= BatchSize::kNameBytesMax)
       break;
   }
+  if (options_.is_left_out) {
+    std::erase_if(batch.keys,
+                  [&](const Bytes& key) { return options_.is_left_out(at.database, key); });
+  }
   std::ranges::sort(batch.keys);
   batch.keys.erase(std::ranges::unique(batch.keys).begin(), batch.keys.end());
   return batch;

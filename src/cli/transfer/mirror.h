@@ -10,6 +10,7 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -28,6 +29,8 @@ struct MirrorOptions {
   bool ignores_other_keys = false;  // Keys that only the target has are no difference.
   bool is_followed = false;
   bool has_consent = true;  // It may change keys of the target that it did not write.
+  // Such a key, of that database of the source, is ignored on both sides.
+  std::function<bool(std::uint32_t database, ByteView key)> is_left_out{};
 };
 
 struct ScanPosition {

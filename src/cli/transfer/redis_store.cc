@@ -361,9 +361,25 @@ Result<Done> RedisStore::FollowAsks(std::uint32_t database,
   return Done{};
 }
 
+// A command without keys would go to the namespace without prefixes, so a script names a key.
+std::vector<CommandWords> RedisStore::HistoryQuestionsOf(std::uint32_t database) const {
+  if (!options_.is_source || !is_meridian_ || IsActiveActive(database) ||
+      without_home_.contains(database))
+    return {};
+  const auto divided = options_.keys_of_spaces.find(database);
+  if (divided == options_.keys_of_spaces.end()) return {CommandWords{"MEMORY", "HISTORY"}};
+  std::vector<CommandWords> questions;
+  for (const Bytes& key : divided->second) {
+    if (!SpaceOf(database, key).is_merged)
+      questions.push_back({"EVAL_RO", "return redis.call('MEMORY', 'HISTORY')", "1", key});
+  }
+  return questions;
+}
+
 // The nodes that are asked need not restart when a home loses its data, and a queue may well be
 // empty, so only the home itself can tell.
-Result<Done> RedisStore::CheckHome(std::uint32_t database, const ParsedReply& history) {
+Result<Done> RedisStore::CheckHome(std::uint32_t database, const CommandWords& question,
+                                   const ParsedReply& history) {
   const bool has_no_home = history.IsError() && history.text.find("subcommand") != Bytes::npos;
   if (!has_no_home && history.list.size() != 2) {
     return history.text.starts_with("NOPERM")
@@ -372,8 +388,9 @@ Result<Done> RedisStore::CheckHome(std::uint32_t database, const ParsedReply& hi
   }
   const HomeHistory now =
       has_no_home ? HomeHistory() : HomeHistory{history.list[0].number, history.list[1].number};
-  HomeHistory& known = histories_[database];
+  HomeHistory& known = histories_[{database, question}];
   if (known.birth != 0 && (now.birth != known.birth || now.last_id < known.last_id)) {
+    if (const Result<Done> still = CheckForMoves(true); !still) return still.failure();
     return Fail(ErrorCode::kCorrupt, "the home of database " + std::to_string(database) +
                                          " has lost its data, so the copy is left as it is");
   }
@@ -388,24 +405,65 @@ template <class Asker>
 Result<RedisStore::Replies> RedisStore::UnlessHomeIsLost(std::uint32_t database,
                                                          const std::vector<CommandWords>& commands,
                                                          bool is_one_connection, const Asker& ask) {
-  if (!options_.is_source || !is_meridian_ || IsActiveActive(database) ||
-      without_home_.contains(database))
-    return ask(commands);
-  const CommandWords question = {"MEMORY", "HISTORY"};
+  const std::vector<CommandWords> questions = HistoryQuestionsOf(database);
+  if (questions.empty()) return ask(commands);
   std::vector<CommandWords> all = commands;
-  if (is_one_connection) all.push_back(question);
+  if (is_one_connection) all.insert(all.end(), questions.begin(), questions.end());
   Result<Replies> replies = ask(all);
   if (!replies) return replies;
-  if (!is_one_connection) replies->push_back(UnreadReply());
-  if (IsUnread(replies->back())) {
-    Result<Replies> told = ask({question});
-    if (!told) return told;
-    replies->back() = std::move(told->front());
+  Result<Replies> histories = is_one_connection && !IsUnread(replies->back())
+                                  ? Replies(replies->begin() + std::ssize(commands), replies->end())
+                                  : ask(questions);
+  if (!histories) return histories;
+  for (std::size_t i = 0; i < questions.size(); ++i) {
+    if (const Result<Done> checked = CheckHome(database, questions[i], (*histories)[i]); !checked)
+      return checked.failure();
   }
-  if (const Result<Done> checked = CheckHome(database, replies->back()); !checked)
-    return checked.failure();
-  replies->pop_back();
+  replies->resize(commands.size());
   return replies;
+}
+
+// SCAN passes over the namespaces that the token does not cover, so each is asked by itself.
+Result<Done> RedisStore::Admit(std::uint32_t database) {
+  if (admitted_.contains(database)) return Done{};
+  const std::string name = "database " + std::to_string(database);
+  if (options_.moving_databases.contains(database)) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "keys of " + name + " are moving; wait for `meridian topology status --watch`");
+  }
+  std::vector<CommandWords> probes;
+  if (const auto keys = options_.keys_of_spaces.find(database);
+      keys != options_.keys_of_spaces.end()) {
+    for (const Bytes& key : keys->second) probes.push_back({"TYPE", key});
+  }
+  const Result<Replies> told =
+      probes.empty() ? Replies() : Patiently([&] { return AskOnce(database, probes); });
+  if (!told) return told.failure();
+  for (std::size_t i = 0; i < probes.size(); ++i) {
+    if (!(*told)[i].IsError() || !(*told)[i].text.starts_with("NOPERM")) continue;
+    return Fail(ErrorCode::kInvalidArgument, "the token does not cover namespace " +
+                                                 std::string(SpaceOf(database, probes[i][1]).name) +
+                                                 " of " + name +
+                                                 "; --match chooses the keys of some prefix");
+  }
+  admitted_.insert(database);
+  return Done{};
+}
+
+// A node that hangs makes the question slow, and that must not hold the copy up.
+Result<Done> RedisStore::CheckForMoves(bool at_once) {
+  static constexpr Duration kBetweenChecks = std::chrono::seconds(1);
+  const Instant began = io::Now().monotonic;
+  if (!options_.databases_moved_since || (!at_once && began < next_check_for_moves_)) return Done{};
+  for (const std::uint32_t database : options_.databases_moved_since()) {
+    if (!admitted_.contains(database)) continue;
+    return Fail(ErrorCode::kCorrupt,
+                "a move of keys has begun in database " + std::to_string(database) +
+                    ", so the copy is incomplete; run it again once the move has ended");
+  }
+  const Instant now = io::Now().monotonic;
+  next_check_for_moves_ = now + std::max(kBetweenChecks, 10 * (now - began));
+  return Done{};
 }
 
 Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
@@ -422,6 +480,7 @@ Result<RedisStore::Replies> RedisStore::AskPatiently(std::uint32_t database,
                                                      const std::vector<CommandWords>& commands,
                                                      const std::optional<AnyOrder>& any_order) {
   if (commands.empty()) return Replies();
+  if (const Result<Done> admitted = Admit(database); !admitted) return admitted.failure();
   const bool is_distant = IsDistant(database);
   const std::size_t pipelines = is_distant ? PipelinesFor(commands, any_order) : 1;
   const auto ask = [&](const std::vector<CommandWords>& all) {
@@ -447,6 +506,8 @@ CommandWords RedisStore::ScanCommand(std::uint32_t database, const Bytes& cursor
 
 Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shard,
                                         const Bytes& cursor, const Bytes& pattern) {
+  if (const Result<Done> admitted = Admit(database); !admitted) return admitted.failure();
+  if (const Result<Done> still = CheckForMoves(false); !still) return still.failure();
   is_sharded_ = is_sharded_ || (is_meridian_ && SlotWalk::IsItsCursor(cursor));
   if (is_sharded_) return Patiently([&] { return ScanBySlots(database, cursor, pattern); });
   // If the shard has left the cluster, its identity has changed, and the scan is repeated.
@@ -538,6 +599,8 @@ Result<Done> RedisStore::CheckServer(const RedisUrl& server, const ParsedReply& 
 // SWAPDB changes every key, and no client is told of it.
 Result<StoreState> RedisStore::InspectOnce() {
   StoreState state{.identity = "region", .disruptions = disruptions_};
+  if (options_.committed_moves != 0) state.identity += std::to_string(options_.committed_moves);
+  if (const Result<Done> still = CheckForMoves(false); !still) return still.failure();
   if (options_.region_databases) return state;
   if (is_cluster_) {
     if (const Result<Done> found = FindShards(); !found) return found.failure();

@@ -27,6 +27,12 @@ struct RedisStoreOptions {
   std::function<void(const Error&)> on_wait{};  // This is called when a call begins to retry.
   // This returns false if a region's nodes are known to list all keys in that epoch.
   std::function<bool(std::uint64_t epoch)> may_be_sharded{};
+  // A database with several namespaces has here a key of each one that the copy needs.
+  std::map<std::uint32_t, std::vector<Bytes>> keys_of_spaces{};
+  // It refuses the databases of a region whose keys are moving, or begin to.
+  std::set<std::uint32_t> moving_databases{};
+  std::function<std::set<std::uint32_t>()> databases_moved_since{};
+  std::uint32_t committed_moves = 0;  // A cursor from before another move is of no use.
 };
 
 class RedisStore final : public KeyStore {
@@ -116,7 +122,12 @@ class RedisStore final : public KeyStore {
   CommandWords ScanCommand(std::uint32_t database, const Bytes& cursor, const Bytes& pattern) const;
   Result<KeyPageOfStore> ScanBySlots(std::uint32_t database, const Bytes& cursor,
                                      const Bytes& pattern);
-  Result<Done> CheckHome(std::uint32_t database, const ParsedReply& history);
+  std::vector<CommandWords> HistoryQuestionsOf(std::uint32_t database) const;
+  Result<Done> CheckHome(std::uint32_t database, const CommandWords& question,
+                         const ParsedReply& history);
+  // Checks a database of a region when it is first used.
+  Result<Done> Admit(std::uint32_t database);
+  Result<Done> CheckForMoves(bool at_once);
   Result<Done> CheckServer(const io::redis::RedisUrl& server, const ParsedReply& hello,
                            const ParsedReply& info);
   Result<StoreState> InspectOnce();
@@ -140,7 +151,10 @@ class RedisStore final : public KeyStore {
   std::map<std::string, Connection> connections_;  // These are keyed by address.
   std::map<std::string, Process> processes_;       // So are these, as they were inspected last.
   std::map<std::string, std::uint32_t> database_counts_;  // So are these.
-  std::map<std::uint32_t, HomeHistory> histories_;        // These are keyed by database.
+  // These are keyed by database and question.
+  std::map<std::pair<std::uint32_t, CommandWords>, HomeHistory> histories_;
+  std::set<std::uint32_t> admitted_;
+  Instant next_check_for_moves_{};
   std::set<std::uint32_t> without_home_;
   std::vector<Connection> side_connections_;  // These carry the pipelines after the first one.
   std::size_t next_address_ = 0;

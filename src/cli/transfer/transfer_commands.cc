@@ -1,5 +1,7 @@
 #include "cli/transfer/transfer_commands.h"
 
+#include <algorithm>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -8,19 +10,19 @@
 #include "cli/admin/region_survey.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/shortfall.h"
+#include "cli/database_namespaces.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
-#include "cli/redis_ports.h"
 #include "cli/text.h"
 #include "cli/transfer/dump_server.h"
 #include "cli/transfer/left_behind.h"
-#include "cli/transfer/region_deadlines.h"
+#include "cli/transfer/region_databases.h"
 #include "cli/transfer/server_arguments.h"
 #include "cli/transfer/transfer_runs.h"
 #include "cli/transfer/unexported.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
-#include "topology/databases.h"
+#include "topology/key_moves.h"
 
 namespace meridian::cli {
 namespace {
@@ -74,55 +76,6 @@ Result<RedisStoreOptions> OutsideOptionsOf(const TransferArguments& arguments) {
   return options;
 }
 
-// Returns the namespaces that serve Redis anywhere, by database.
-std::map<std::uint32_t, const topology::Namespace*> RedisNamespacesOf(
-    const topology::Topology& topology) {
-  std::map<std::uint32_t, const topology::Namespace*> spaces;
-  const std::vector<const topology::Namespace*> all = topology::DatabasesOf(topology);
-  for (std::uint32_t number = 0; number < all.size(); ++number) {
-    if (all[number] != nullptr && topology::ServesRedis(*all[number])) spaces[number] = all[number];
-  }
-  return spaces;
-}
-
-Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
-                                          const topology::Region& region,
-                                          const std::vector<std::string>& without) {
-  for (const std::string& name : without) {
-    if (topology.FindNamespace(name) == nullptr)
-      return Fail(ErrorCode::kInvalidArgument, "there is no namespace '" + name + "' to leave out");
-  }
-  RedisStoreOptions options{.addresses = RedisUrlsOf(region),
-                            .tls = RedisTlsOfSystem(),
-                            .region_databases = std::set<std::uint32_t>()};
-  options.on_wait = TellWaiting;
-  options.may_be_sharded = [region](std::uint64_t epoch) {
-    const std::optional<InForce> told = AskRegion(region);
-    return !told || told->topology.epoch.value != epoch || told->topology.redis_sharded ||
-           told->serving.topology.redis_sharded;
-  };
-  if (options.addresses.empty()) {
-    return Fail(ErrorCode::kInvalidArgument,
-                "region " + region.name +
-                    " serves no Redis clients: give its nodes a `redis` port in the topology file");
-  }
-  std::map<std::uint32_t, KeySpace> spaces;
-  for (const auto& [number, space] : RedisNamespacesOf(topology)) {
-    if (std::ranges::count(without, space->name) != 0) continue;
-    spaces[number] = {.is_merged = topology.HomeOf(*space) == nullptr, .name = space->name};
-    if (topology.HomeOf(*space) != nullptr && topology.MayEnter(space->placement, region.id)) {
-      options.region_databases->insert(number);
-      options.home_databases.insert(number);
-    } else if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
-      options.region_databases->insert(number);
-    }
-  }
-  options.space_of = [spaces](std::uint32_t database, ByteView) { return spaces.at(database); };
-  options.region_deadlines =
-      std::make_shared<RegionDeadlines>(topology, region.id, options.space_of);
-  return options;
-}
-
 // If either side's database is named, the other defaults to 0. An import into a named database
 // still reports the other databases of the source, unless the URL chooses one.
 Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
@@ -135,6 +88,11 @@ Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
                         .has_consent = arguments.yes || arguments.replaces || arguments.verifies};
   if (arguments.replaces || arguments.follows) options.mode = SyncMode::kReplace;
   if (arguments.verifies) options.mode = SyncMode::kVerify;
+  if (!arguments.without.empty()) {
+    options.is_left_out = [&arguments, &source](std::uint32_t database, ByteView key) {
+      return std::ranges::count(arguments.without, source.SpaceOf(database, key).name) != 0;
+    };
+  }
   const std::optional<std::uint32_t> from = arguments.exports ? arguments.database : in_url;
   const std::optional<std::uint32_t> to = arguments.exports ? in_url : arguments.database;
   if (!from && !to) {
@@ -161,12 +119,15 @@ Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
 // A home has all that it has acknowledged, whichever region has forwarded it.
 std::string LagOfOtherRegions(const topology::Topology& topology, RegionId own,
                               const MirrorOptions& options, const Mirror& mirror) {
-  const auto spaces = RedisNamespacesOf(topology);
+  const auto spaces = NamespacesByDatabase(topology);
   for (const RegionId peer : api::PeersOf(topology, own)) {
+    const auto is_merged_there = [&](const topology::Namespace* space) {
+      const topology::Placement& placement = *topology.FindPlacement(space->placement);
+      return !placement.IsHome() && placement.IsServedIn(peer);
+    };
     const auto is_held = [&](std::uint32_t database) {
       const std::optional<std::uint32_t> number = options.databases.at(database);
-      if (!number || topology.HomeOf(*spaces.at(*number)) != nullptr) return false;
-      return topology.FindPlacement(spaces.at(*number)->placement)->IsServedIn(peer);
+      return number && std::ranges::any_of(spaces.at(*number), is_merged_there);
     };
     if (topology.IsRemoved(peer) || std::ranges::none_of(mirror.used_databases(), is_held))
       continue;
@@ -182,14 +143,42 @@ std::string LagOfOtherRegions(const topology::Topology& topology, RegionId own,
 // Returns why the region lacks writes to the databases of a copy, or an empty text.
 std::string LagOfOwnRegion(const topology::Topology& topology, const topology::Region& region,
                            const MirrorOptions& options, bool exports) {
-  const auto spaces = RedisNamespacesOf(topology);
+  const auto spaces = NamespacesByDatabase(topology);
+  const auto is_shared = [&](const topology::Namespace* space) {
+    return topology.FindPlacement(space->placement)->IsShared();
+  };
   const auto is_merged = [&](const auto& pair) {
     const std::optional<std::uint32_t> number = exports ? pair.first : pair.second;
-    return number && topology.FindPlacement(spaces.at(*number)->placement)->IsShared();
+    return number && std::ranges::any_of(spaces.at(*number), is_shared);
   };
   if (std::ranges::none_of(options.databases, is_merged)) return {};
   const Backlog backlog = BacklogOf(topology, region.id, kCatchUpPatience);
   return backlog.is_known ? "region " + region.name + " is behind." + backlog.reasons : "";
+}
+
+// Returns why the region cannot list a database that has several namespaces, or an empty text.
+std::string WhyUnlisted(const topology::Topology& topology, const topology::Region& region,
+                        std::uint32_t database) {
+  const Namespaces spaces = NamespacesByDatabase(topology)[database];
+  const topology::Namespace* const unserved = UnservedIn(topology, spaces, region.id);
+  if (unserved == nullptr || spaces.size() == 1) return {};
+  return "database " + std::to_string(database) + " has namespace " + unserved->name +
+         ", which is not held in " + region.name;
+}
+
+Result<RedisStoreOptions> InsideOptionsOf(const topology::Topology& topology,
+                                          const topology::Region& region,
+                                          const TransferArguments& arguments) {
+  const std::string why =
+      arguments.database ? WhyUnlisted(topology, region, *arguments.database) : "";
+  if (!why.empty())
+    return Fail(ErrorCode::kInvalidArgument, why + "; choose another with --region");
+  Result<RedisStoreOptions> options = RegionOptionsOf(
+      topology, region, {arguments.pattern, {arguments.without.begin(), arguments.without.end()}});
+  if (!options) return options;
+  options->on_wait = TellWaiting;
+  options->is_source = arguments.exports;
+  return options;
 }
 
 // Names the namespaces that an export of all databases leaves out, and returns whether there are
@@ -198,10 +187,25 @@ bool TellUnexported(const topology::Topology& topology, const topology::Region& 
                     const TransferArguments& arguments, const MirrorOptions& options) {
   if (options.are_databases_named) return false;
   std::set<std::string> covered(arguments.without.begin(), arguments.without.end());
-  for (const auto& [number, space] : RedisNamespacesOf(topology)) {
-    if (options.databases.contains(number)) covered.insert(space->name);
+  std::vector<std::string> lines;
+  for (const auto& [number, spaces] : NamespacesByDatabase(topology)) {
+    const bool is_exported = options.databases.contains(number);
+    if (!is_exported && spaces.size() == 1) continue;
+    std::string flags;
+    for (const topology::Namespace* const space : spaces) {
+      if (covered.insert(space->name).second) flags += " --without " + space->name;
+    }
+    if (is_exported || flags.empty()) continue;
+    lines.push_back(WhyUnlisted(topology, region, number) + ", so it is not exported;" + flags +
+                    " accepts that");
   }
-  const auto lines = UnexportedNamespaces(topology, region, covered, arguments.pattern);
+  // The target of a move serves nothing yet, and its database refuses to be copied.
+  for (const topology::MovedKeys& keys : MovedKeysOf(topology)) {
+    covered.insert(topology.FindNamespace(keys.from)->name);
+    covered.insert(topology.FindNamespace(keys.to)->name);
+  }
+  std::ranges::move(UnexportedNamespaces(topology, region, covered, arguments.pattern),
+                    std::back_inserter(lines));
   for (const std::string& line : lines) Complain(line);
   return !lines.empty();
 }
@@ -219,9 +223,8 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
       topology ? RegionOrComplain(*topology, arguments.region) : nullptr;
   if (region == nullptr) return kExitUsage;
   io::redis::RedisUrl& url = of_outside->addresses.front();
-  Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, arguments.without);
+  const Result<RedisStoreOptions> of_region = InsideOptionsOf(*topology, *region, arguments);
   if (!of_region) return ExitOfTransfer(of_region.error());
-  of_region->is_source = arguments.exports;
   std::unique_ptr<DumpServer> dump;
   if (NamesDump(arguments)) {
     auto started = DumpServer::Start(arguments.url, arguments.server_program);
