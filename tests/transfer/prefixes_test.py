@@ -8,7 +8,7 @@ import unittest
 from collections.abc import Sequence
 
 from tests.harness.case import SandboxTest
-from tests.harness.checks import wait_until
+from tests.harness.checks import PATIENCE_SECONDS, wait_until
 from tests.harness.layout import REGIONS, region_of, topology_text
 from tests.harness.resp import Connection, RedisError, plain
 
@@ -184,15 +184,13 @@ class PrefixesTest(SandboxTest):
 
     def test_a_move_that_waits_is_shown_and_keeps_copies_from_starting(self) -> None:
         self.system(topology(APP, sessions("sess:"), regions=2))
-        self.redis(7390)
+        self.redis(7390)("SET", "other", 1)
         client = self.connect(EAST)
         fill(client)
         wanted = contents(client)
         self.says("meridian get sess:text -n app", 0, "belongs to namespace sessions\na\n")
         self.says("meridian where rl:hash -n sessions --json", 0, '"type": "hash"')
         self.shell("meridian backup backups && meridian backup west --region eu-west")
-        follower = self.start(f"meridian export {OUTSIDE} --follow", "export.log")
-        self.await_line("export.log", "safe to switch")
 
         self.box.run("dev", "kill", "eu-west-1")
         self.edit(topology(APP, sessions("rl:"), regions=2))
@@ -201,11 +199,9 @@ class PrefixesTest(SandboxTest):
         wait_until(lambda: re.search(f"move of keys: copying; 0 keys .* waits for .*\n  {route}",
                                      self.shell("meridian topology status", 1)), "the progress")
         self.says("meridian backup backups --region us-east", 4, route)
-        self.says(f"meridian export {OUTSIDE}", 2, "keys of database 0 are moving")
+        self.says(f"meridian import {OUTSIDE} --yes", 2, "keys of database 0 are moving")
         self.says("meridian restore backups -n app --replace", 2, "while keys of its database move")
         self.says("meridian where rl:hash -n sessions", 0, "belongs to namespace app")
-        self.assertEqual(follower.wait(), 1)
-        self.assertIn("a move of keys has begun", (self.folder / "export.log").read_text())
 
         self.box.run("dev", "up")
         self.shell("meridian topology status --watch --timeout 60")
@@ -237,6 +233,14 @@ class PrefixesTest(SandboxTest):
         self.says(f"meridian export {BACK}", 0, "copied 17 keys; 0 are")
         self.assertEqual(contents(back), wanted)
 
+        follower = self.start(f"meridian export {BACK} --follow", "export.log")
+        self.await_line("export.log", "behind")
+        self.edit(self.box.topology.read_text().replace('"user:"', '"user:", "rl:"'))
+        self.shell("meridian topology apply next.yaml --yes")
+        self.assertEqual(follower.wait(PATIENCE_SECONDS), 1)
+        self.assertIn("a move of keys has begun", (self.folder / "export.log").read_text())
+        self.assertEqual(contents(back), wanted)
+
     def test_an_export_stops_if_the_home_of_a_prefix_loses_its_data(self) -> None:
         self.system(topology(f"app: {{id: 2, {MERGED}}}",
                              f'jobs: {{id: 3, {IN_HOME}, prefixes: ["q:"]}}'))
@@ -247,7 +251,7 @@ class PrefixesTest(SandboxTest):
         self.box.run("dev", "kill", "us-east-1")
         shutil.rmtree(self.box.disk("us-east-1"))
         self.box.run("dev", "up")
-        self.assertEqual(follower.wait(), 1)
+        self.assertEqual(follower.wait(PATIENCE_SECONDS), 1)
         self.assertIn("has lost its data", (self.folder / "export.log").read_text())
         self.assertEqual(back("DBSIZE"), 17)
 
