@@ -55,11 +55,13 @@ regions:
       ap-south-gw-1: {id: 1, host: 127.0.0.1, http: 7309, ring: 7319, wan: 7329}
 
 # Which regions hold a namespace, and the replication factor in each.
-# home us-east: that region puts all its commands in one order, which lists and streams need (docs/homes.md).
+# home: that region puts all commands in one order, as one Redis server does (docs/homes.md).
+# survives region: a write waits for a second region, and with three the home fails over by itself.
 placements:
   everywhere: {id: 1, replicas: {us-east: 3, eu-west: 3, ap-south: 3}}
+  ordered: {id: 2, replicas: {us-east: 3, eu-west: 3, ap-south: 3}, home: us-east, survives: region}
 
-# Redis databases without a home take writes in every region, and so they need this choice.
+# Redis keys without a home take writes in every region, and so they need this choice. A namespace may make its own.
 # loose: every command runs, and two regions can each win the same lock. That is fine for trying things out.
 # strict: what promises one winner is refused, such as SET NX and scripts that write (docs/guarantees.md).
 merge: loose
@@ -70,11 +72,15 @@ merge: loose
 # changes 24h: the namespace has a change feed with this retention (docs/changes.md).
 # durability sync (the default): an answer waits until the write is on disk; os: it does not.
 # allow_flush true: FLUSHDB may delete its keys.
+# prefixes: the namespace has those keys of its database that begin so (docs/prefixes.md). So database 0
+#   is in the home, except for sessions, cached values and rate limits, which each region serves by itself.
 # databases 1-15: the Redis databases of these numbers. They are the namespaces db1 to db15, with the
 #   ids 101 to 115, policy lww and allow_flush.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}
-  packages: {id: 2, placement: everywhere, allow_flush: true, policy: lww}  # Redis database 0
+  packages: {id: 2, placement: everywhere, allow_flush: true, policy: lww, database: 16}
+  app: {id: 3, placement: ordered, allow_flush: true, database: 0}
+  local: {id: 4, placement: everywhere, allow_flush: true, policy: lww, database: 0, merge: strict, prefixes: ["session:", "cache:", "hits:"]}
   db: {id: 100, placement: everywhere, databases: 1-15}
 
 # The largest key and value a write may have; beyond them it is answered with 413.

@@ -13,6 +13,8 @@ class ReadmeTest(PageTest):
         self.up(sample_topology("three-regions"))
 
     def test_sixteen_databases_and_then_the_examples(self):
+        regions = self.box.home_status("ordered")["regions"]
+        self.assertEqual([region["voter"] for region in regions.values()], [True] * 3)
         for number in range(16):
             client = self.connect(7131)
             client("SELECT", number)
@@ -24,8 +26,10 @@ class ReadmeTest(PageTest):
         readers = {command.split()[0] for command, pattern in examples("README.md")
                    if "greeting" in command and "hello" in pattern}
         self.assertEqual(readers, {"redis-cli", "curl", "meridian"})
-        for command, pattern in examples("README.md"):
+        *steps, erase = examples("README.md")
+        for command, pattern in steps:
             self.follow(command, pattern)
+        self.assertIn("meridian dev down --purge", erase[0])  # The test's cleanup runs this.
 
     def test_the_recipes(self):
         recipes = examples("docs/recipes.md")

@@ -235,8 +235,8 @@ void AddUp(CLI::App& dev, const CommonOptions& common, int& exit_code) {
   up->add_option("--wan-port", options->wan_port,
                  "The emulator's control port; its links take the ports after it (default 6900)");
   up->add_flag("--home", options->with_home,
-               "Start the sample whose Redis databases have a home in us-east, for lists, streams "
-               "and locks in every region");
+               "Start the sample whose Redis databases 0 to 15 all have a home in us-east, without "
+               "standbys or merged prefixes");
   up->add_option("--patience", options->patience_s, "Seconds to wait for all to be ready")
       ->capture_default_str();
   up->footer(

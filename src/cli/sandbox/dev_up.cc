@@ -100,8 +100,8 @@ Result<Done> MayChange(const Sandbox& wanted) {
   return Done{};
 }
 
-// The samples with and without a home have the same names of nodes, and so the same folders. This
-// refuses before the settings are saved, so that a plain `dev up` still starts what the data is of.
+// The samples have the same names of nodes, and so the same folders. This refuses before the
+// settings are saved, so that a plain `dev up` still starts what the data is of.
 Result<Done> MayUseData(const Sandbox& wanted) {
   const auto before = wanted.home().LoadSettings();
   if (!before) return Done{};
@@ -109,11 +109,7 @@ Result<Done> MayUseData(const Sandbox& wanted) {
   const auto has_data = [&](const ProcessSpec& process) {
     return io::FileExists(wanted.home().DataOf(process.name));
   };
-  const auto has_home = [](const topology::Topology& topology) {
-    return std::ranges::any_of(topology.placements, &topology::Placement::IsHome);
-  };
   if (!had || had->system == wanted.topology().system ||
-      has_home(*had) == has_home(wanted.topology()) ||
       std::ranges::none_of(wanted.processes(), has_data)) {
     return Done{};
   }
@@ -228,19 +224,34 @@ void AwaitLoaded(const Sandbox& sandbox) {
   }
 }
 
-// A home with a log serves a moment after its regions have loaded, unless a link is cut.
-void AwaitHomes(const Sandbox& sandbox) {
-  const Instant deadline = io::Now().monotonic + std::chrono::seconds(5);
-  for (const topology::Placement& home : sandbox.topology().placements) {
-    const auto serves = [&](const ProcessSpec& process) {
-      const auto status = process.role == Role::kNode ? StatusOf(process.http) : std::nullopt;
-      return status &&
-             status->value(nlohmann::json::json_pointer("/homes") / home.name / "serves", false);
-    };
-    while (home.HasLog() && io::Now().monotonic < deadline &&
-           std::ranges::none_of(sandbox.processes(), serves)) {
-      io::SleepFor(kReadyPoll);
-    }
+// Returns what each region says of its copy of a home with a log.
+std::vector<nlohmann::json> CopiesOfHome(const Sandbox& sandbox, const topology::Placement& home) {
+  std::vector<nlohmann::json> copies;
+  const auto path = nlohmann::json::json_pointer("/homes") / home.name;
+  for (const ProcessSpec& process : sandbox.processes()) {
+    const auto status = process.role == Role::kNode ? StatusOf(process.http) : std::nullopt;
+    if (status && status->contains(path)) copies.push_back(status->at(path));
+  }
+  return copies;
+}
+
+// A home with a log serves a moment after its regions have loaded, unless a link is cut. A new one
+// can fail over a moment later still, once its standbys have the entries that make them voters.
+void AwaitHome(const Sandbox& sandbox, const topology::Placement& home, bool is_new) {
+  const Instant deadline = io::Now().monotonic + std::chrono::seconds(is_new ? 15 : 5);
+  const auto serves = [](const nlohmann::json& copy) { return copy.value("serves", false); };
+  const auto votes = [](const nlohmann::json& standby) { return standby.value("voter", false); };
+  const auto index_of = [](const nlohmann::json& copy) { return copy.value("index", 0ULL); };
+  std::optional<std::uint64_t> needed;
+  for (; io::Now().monotonic < deadline; io::SleepFor(kReadyPoll)) {
+    const std::vector<nlohmann::json> copies = CopiesOfHome(sandbox, home);
+    const auto serving = std::ranges::find_if(copies, serves);
+    if (serving == copies.end()) continue;
+    if (!is_new) return;
+    const nlohmann::json standbys = serving->value("standbys", nlohmann::json::object());
+    if (!needed && std::all_of(standbys.begin(), standbys.end(), votes))
+      needed = index_of(*serving);
+    if (needed && index_of(std::ranges::min(copies, {}, index_of)) >= *needed) return;
   }
 }
 
@@ -345,6 +356,7 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
 
 int DevUp(const CommonOptions& common, const UpOptions& options) {
   const Result<CommonOptions> chosen = options.with_home ? WithSampleHome(common) : common;
+  const bool is_new = HasNoData(Home(common));
   const Result<Sandbox> sandbox = chosen ? StartAsWanted(Home(*chosen), options) : chosen.failure();
   if (!sandbox) {
     const Error& error = sandbox.error();
@@ -360,7 +372,9 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   const auto patience = std::chrono::seconds(options.patience_s);
   if (!AwaitReady(*sandbox, all, Awaited::kServes, patience)) return kExitNo;
   AwaitLoaded(*sandbox);
-  AwaitHomes(*sandbox);
+  for (const topology::Placement& home : sandbox->topology().placements) {
+    if (home.HasLog()) AwaitHome(*sandbox, home, is_new);
+  }
   if (sandbox->Find(kEmulatorName) != nullptr) {
     const Settings& settings = sandbox->settings();
     std::printf("up: %zu processes; WAN emulated with %llu ms one way and %llu Mbit/s\n",
@@ -371,9 +385,12 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   }
   const topology::Address& http = RegionOrComplain(sandbox->topology(), {})->nodes.front().http;
   std::printf("console: %s/console\n", UrlOf(http).c_str());
-  SuggestAJob(*sandbox);
   const std::string& file = sandbox->settings().topology;
-  if (const auto mismatch = MismatchWithRing(file, sandbox->topology())) Complain(*mismatch);
+  if (const auto mismatch = MismatchWithRing(file, sandbox->topology())) {
+    Complain(*mismatch);
+  } else {
+    SuggestAJob(*sandbox);
+  }
   return kExitOk;
 }
 

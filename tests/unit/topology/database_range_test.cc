@@ -133,9 +133,9 @@ TEST(DatabaseRangeTest, EverySampleHasSixteenDatabasesAndIsShownAsItIs) {
     SCOPED_TRACE(name);
     std::ifstream file(MERIDIAN_SOURCE_DIR "/config/topologies/" + name + ".yaml");
     Topology sample = std::get<Topology>(ParseTopology({std::istreambuf_iterator<char>(file), {}}));
-    std::string expected = name == "three-regions" ? "packages! " : "db0! ";
+    std::string expected = name == "three-regions" ? "app! " : "db0! ";
     for (int number = 1; number < 16; ++number) expected += "db" + std::to_string(number) + "! ";
-    if (name == "one-region" || name == "five-nodes") expected += "packages! ";
+    if (name != "one-node") expected += "packages! ";
     EXPECT_EQ(NamesByDatabase(sample), expected);
     EXPECT_EQ(sample.FindNamespace("default")->policy, Policy::kSiblings);
     EXPECT_EQ(FileMismatch(sample, sample), std::nullopt);

@@ -246,7 +246,7 @@ TEST(HomeSettingsTest, ARegionTakesAlongWhatOnlyItHoldsOnceThatHasNoNamespaces) 
   EXPECT_THAT(FileWithHome{"replicas: {}"}.Mistakes(), HasSubstr("at least one"));
 }
 
-TEST(HomeSettingsTest, AllSamplesButTheSandboxHaveSixteenDatabasesInAHome) {
+TEST(HomeSettingsTest, TheSandboxHasDatabaseZeroInAHomeAndOtherSamplesSixteen) {
   for (const std::string name :
        {"one-node", "one-region", "five-nodes", "three-regions", "three-regions-home"}) {
     std::ifstream file(MERIDIAN_SOURCE_DIR "/config/topologies/" + name + ".yaml");
@@ -254,7 +254,8 @@ TEST(HomeSettingsTest, AllSamplesButTheSandboxHaveSixteenDatabasesInAHome) {
         std::get<Topology>(ParseTopology(std::string(std::istreambuf_iterator<char>(file), {})));
     const std::vector<const Namespace*> databases = DatabasesOf(topology);
     for (std::size_t number = 0; number < 16; ++number) {
-      EXPECT_EQ(topology.HomeOf(*databases.at(number)) != nullptr, name != "three-regions") << name;
+      const bool has_home = number == 0 || name != "three-regions";
+      EXPECT_EQ(topology.HomeOf(*databases.at(number)) != nullptr, has_home) << name;
     }
     EXPECT_EQ(topology.HomeOf(*topology.FindNamespace("default")), nullptr) << name;
   }
