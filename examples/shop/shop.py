@@ -1,7 +1,7 @@
 """A small shop on redis-py. docs/guides/application.md explains its keys.
 
-Sessions, carts and the count of visits are in database 0, which every region serves by itself.
-Orders and their queue are in database 1, whose home survives the loss of a region.
+All keys are in one database, whose home survives the loss of a region. The topology makes sessions,
+carts and the count of visits local by their prefixes, so every region serves those by itself.
 
 A call that fails may have taken effect. It is safe to repeat, but a visit can then count twice.
 """
@@ -46,56 +46,55 @@ class Shop:
         """The shop uses `region` while that serves. `sentinels` should span several regions."""
         sentinel = Sentinel(sentinels, sentinel_kwargs={"socket_timeout": SENTINEL_SECONDS},
                             socket_timeout=COMMAND_SECONDS, decode_responses=True)
-        self._local = sentinel.master_for(region, db=0)
-        self._home = sentinel.master_for(region, db=1)
+        self._redis = sentinel.master_for(region)
 
     def log_in(self, user: str) -> str:
         """Counts a visit, and returns the id of its session."""
         session = secrets.token_hex(16)
         self._set_field(f"session:{session}", "user", user)
-        self._local.incr("visits")
+        self._redis.incr("visits")
         return session
 
     def put_in_cart(self, session: str, article: str, quantity: int) -> None:
         self._set_field(f"cart:{session}", article, str(quantity))
 
     def cart(self, session: str) -> Cart:
-        fields = self._local.hgetall(f"cart:{session}")
+        fields = self._redis.hgetall(f"cart:{session}")
         return {article: int(quantity) for article, quantity in fields.items()}
 
     def check_out(self, session: str, order_id: str, shown: Cart) -> None:
         """Orders the cart that the customer was shown. A repeat must have the same `order_id`."""
-        user = self._local.hget(f"session:{session}", "user")
+        user = self._redis.hget(f"session:{session}", "user")
         if user is not None and shown and self.cart(session) == shown:
             order = json.dumps({"user": user, "cart": shown})
-            self._home.eval(PLACE_ORDER, 2, "orders", "jobs", order_id, order)
-        elif not self._home.hexists("orders", order_id):
+            self._redis.eval(PLACE_ORDER, 2, "orders", "jobs", order_id, order)
+        elif not self._redis.hexists("orders", order_id):
             raise StartAgain("the session has ended, or its cart is empty or has changed")
-        self._local.delete(f"cart:{session}")
+        self._redis.delete(f"cart:{session}")
 
     def ship_next(self, worker: str) -> None:
         """Finishes the job that this worker still holds, or waits a second for a new one."""
         taken = f"taken:{worker}"
-        order_id = (self._home.lindex(taken, -1)
-                    or self._home.blmove("jobs", taken, 1, "RIGHT", "LEFT"))
+        order_id = (self._redis.lindex(taken, -1)
+                    or self._redis.blmove("jobs", taken, 1, "RIGHT", "LEFT"))
         if order_id is not None:
-            self._home.eval(FINISH_JOB, 2, taken, "shipped", order_id)
+            self._redis.eval(FINISH_JOB, 2, taken, "shipped", order_id)
 
     def unfinished_jobs(self, workers: list[str]) -> int:
-        transaction = self._home.pipeline()
+        transaction = self._redis.pipeline()
         for key in ["jobs", *(f"taken:{worker}" for worker in workers)]:
             transaction.llen(key)
         return int(sum(transaction.execute()))
 
     def orders(self) -> dict[str, Cart]:
-        stored = self._home.hgetall("orders")
+        stored = self._redis.hgetall("orders")
         return {order_id: json.loads(order)["cart"] for order_id, order in stored.items()}
 
     def shipped(self) -> list[str]:
-        return list(self._home.lrange("shipped", 0, -1))
+        return list(self._redis.lrange("shipped", 0, -1))
 
     def visits(self) -> int:
-        return int(self._local.get("visits") or 0)
+        return int(self._redis.get("visits") or 0)
 
     def _set_field(self, key: str, field: str, value: str) -> None:
-        self._local.pipeline().hset(key, field, value).expire(key, SESSION_SECONDS).execute()
+        self._redis.pipeline().hset(key, field, value).expire(key, SESSION_SECONDS).execute()

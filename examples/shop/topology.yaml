@@ -30,5 +30,6 @@ placements:
   everywhere: {id: 1, replicas: {us-east: 1, eu-west: 1, ap-south: 1}}
   queues: {id: 2, replicas: {us-east: 1, eu-west: 1, ap-south: 1}, home: us-east, survives: region}
 namespaces:
-  default: {id: 1, placement: everywhere, policy: lww, database: 0, merge: strict}
-  orders: {id: 2, placement: queues, database: 1}
+  default: {id: 1, placement: everywhere}
+  orders: {id: 2, placement: queues, database: 0}
+  local: {id: 3, placement: everywhere, policy: lww, database: 0, merge: strict, prefixes: ["session:", "cart:", "visits"]}

@@ -18,6 +18,7 @@ import unittest
 from pathlib import Path
 
 from tests.harness.checks import eventually
+from tests.harness.layout import sample_topology
 from tests.package.capture import Capture
 from tests.package.machine import SOURCE, Machine, make_package, run_on_machines
 
@@ -122,6 +123,17 @@ class HostsTest(unittest.TestCase):
             f"REDISCLI_AUTH=$({token}) redis-cli --tls --cacert credentials/admin.keys "
             "-h 10.0.1.1 -p 7131 <<< $'select 15\\nset k v\\nflushdb\\nexists k'")
         self.assertEqual(said.split()[-4:], ["OK", "OK", "OK", "0"])
+
+    def test_the_guide_has_the_job_a_merged_prefix_sentinels_and_the_limits_of_the_samples(self):
+        host = self.hosts["us-east"]
+        client = "redis-cli -e --tls --cacert credentials/web.keys -h 10.0.2.1"
+        self.assertEqual(host.follow(f"{client} -p 7131 lindex jobs 0"), "resize:42\n")
+        host.follow(f"{client} -p 7131 set session:42 ada")
+        read = self.meridian("get session:42 --namespace local --region eu-west")
+        self.assertEqual(read.splitlines()[0], "ada")
+        host.follow_again(f"{client} -p 7141 sentinel get-master-addr-by-name eu-west | grep 7131")
+        [limits] = re.findall(r"(?m)^limits: .*", sample_topology("three-regions"))
+        self.assertIn(limits, self.meridian("topology show"))
 
     def test_regions_hold_the_same_records(self):
         records = self.hosts["us-east"].root / HOME / "records"

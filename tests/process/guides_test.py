@@ -8,11 +8,7 @@ import unittest
 from tests.harness import ROOT
 from tests.harness.checks import wait_until
 from tests.harness.layout import region_of, topology_text
-from tests.harness.pages import PageTest, examples
-
-
-def blocks(page, language):
-    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", (ROOT / page).read_text())
+from tests.harness.pages import PageTest, blocks, examples
 
 
 def block(page, language):
@@ -60,6 +56,16 @@ class GuidesTest(PageTest):
             if command == "meridian topology plan topology.yaml":
                 self.edit_topology(blocks(page, "diff"))
             self.follow(command.replace("../config", str(ROOT / "config")), pattern)
+
+    def test_from_one_redis_to_three_regions(self):
+        page = "docs/guides/from-redis.md"
+        advised, added = re.findall(r"local-strict: {.*", (ROOT / page).read_text())
+        self.assertEqual(advised, added)
+        self.addCleanup(self.shell, "redis-cli -p 6390 shutdown", None)
+        for command, pattern in examples(page):
+            if command == "meridian topology plan topology.yaml":
+                self.edit_topology(blocks(page, "diff"))
+            self.follow(command.replace("../", f"{ROOT}/"), pattern)
 
     def edit_topology(self, diffs):
         text = self.box.topology.read_text()

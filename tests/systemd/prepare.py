@@ -20,7 +20,7 @@ from tests.upgrade.rolling import releases
 FOLDER = ROOT / "build/systemd"
 DEBIAN = FOLDER / "debian"
 # The guide asks for no more than these.
-PACKAGES = "systemd,systemd-sysv,dbus,sudo,openssh-server,openssh-client"
+PACKAGES = "systemd,systemd-sysv,dbus,sudo,openssh-server,openssh-client,redis-tools"
 
 
 def run(*command):
