@@ -32,6 +32,15 @@ services:
     healthcheck: {disable: true}
     volumes: ["credentials:/var/lib/meridian/credentials"]
 
+  # It moves the prefixes that are given while the system runs, and ends. Without them, none merges.
+  prefixes:
+    <<: *container
+    command: [prefixes]
+    environment: [MERIDIAN_STRICT_PREFIXES, MERIDIAN_LOOSE_PREFIXES]
+    depends_on: {credentials: {condition: service_completed_successfully}}
+    healthcheck: {disable: true}
+    volumes: ["credentials:/var/lib/meridian/credentials:ro"]
+
   us-east-1:
     <<: *server
     command: [node, us-east-1]

@@ -31,6 +31,7 @@ placements:
   queues: {id: 2, replicas: {us-east: 1, eu-west: 1, ap-south: 1}, home: us-east, survives: region}
 
 # Redis databases 0 to 15 have a home that fails over. Database 16 is active-active.
+# The service `prefixes` adds the namespaces local-strict and local-loose, if its variables ask for them.
 namespaces:
   default: {id: 1, placement: everywhere}
   cache: {id: 2, placement: everywhere, policy: lww, allow_flush: true, database: 16, merge: strict}

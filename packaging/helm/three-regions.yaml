@@ -17,3 +17,5 @@ topology:
     default: {id: 1, placement: everywhere}
     cache: {id: 2, placement: everywhere, policy: lww, allow_flush: true, database: 16, merge: strict}
     db: {id: 100, placement: queues, databases: 0-15}
+    # With this line, each region serves those keys of database 0 by itself; see docs/prefixes.md.
+    # local-strict: {id: 3, placement: everywhere, policy: lww, database: 0, merge: strict, allow_flush: true, prefixes: ["session:", "cache:"]}

@@ -21,6 +21,7 @@ region: ""
 regions: {}
 
 # The rest of the topology file: system, epoch, placements, namespaces and so on.
+# Prefixes of a Redis database merge only if a namespace here lists them, as `meridian advise` prints it.
 topology: {}
 
 # Nodes get the sentinel port 26379. Release 0.4 cannot read a topology with it, so a running system

@@ -75,6 +75,14 @@ class TemplateTest(unittest.TestCase):
             print(json.dumps(SYSTEM), file=values, flush=True)
             self.assertNotIn("sentinel", helm("template", "us-east", CHART, "-f", values.name))
 
+    def test_only_values_that_name_prefixes_merge_them(self):
+        self.assertNotIn("prefixes", topology_of(*EXAMPLE))
+        with tempfile.NamedTemporaryFile("w") as values:
+            text = (CHART / "three-regions.yaml").read_text()
+            print(text.replace("# local-strict:", "local-strict:"), file=values, flush=True)
+            self.assertRegex(topology_of("--values", values.name, "--set", "image=meridian:1"),
+                             r"prefixes:\s+- 'session:'\s+- 'cache:'\n")
+
     def test_every_server_leaves_its_service_before_it_stops(self):
         rendered = helm("template", "us-east", CHART, *EXAMPLE)
         waits = re.findall(r'preStop:\s+exec: \{command: \[sleep, "10"\]\}', rendered)

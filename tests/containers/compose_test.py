@@ -38,9 +38,11 @@ class ComposeTest(ContainerTest):
         first = self.start_service("credentials")
         self.assertEqual(first.wait(), 0, first.logs())
         servers = [name for name, service in self.project["services"].items()
-                   if "credentials" in service.get("depends_on", {})]
+                   if service["command"][0] in ("node", "gateway")]
         for container in [self.start_service(name) for name in servers]:
             container.await_health()
+        last = self.start_service("prefixes")
+        self.assertEqual(last.wait(), 0, last.logs())
         return first.logs()
 
     def ask(self, node, *command, database=0):
@@ -73,6 +75,13 @@ class ComposeTest(ContainerTest):
         self.assertNotIn("password", self.up())
         jobs = eventually(lambda: self.ask("us-east-1", "LRANGE", "jobs", 0, -1))
         self.assertEqual([job.decode() for job in jobs.items], [*NODES, "later"])
+
+    def test_given_prefixes_are_served_without_the_other_regions(self):
+        self.up("MERIDIAN_PASSWORD=chosen", "MERIDIAN_REDIS_TLS=optional",
+                "MERIDIAN_STRICT_PREFIXES=sess:", "MERIDIAN_LOOSE_PREFIXES=rl:")
+        self.authority, self.password = None, "chosen"
+        self.running["eu-west-gw-1"].stop(signal.SIGKILL)
+        self.assertEqual([self.ask("eu-west-1", "INCR", key) for key in ("sess:1", "rl:1")], [1, 1])
 
     def test_a_given_password_opens_every_region(self):
         self.assertNotRegex(self.up("MERIDIAN_PASSWORD=chosen", "MERIDIAN_REDIS_TLS=optional"),

@@ -1,5 +1,6 @@
 """Runs the image's entry point without an image, with its files in the test's folder."""
 
+import re
 import shutil
 import subprocess
 import unittest
@@ -7,10 +8,12 @@ import unittest
 from tests.harness import ROOT
 from tests.harness.case import SandboxTest
 from tests.harness.checks import eventually
+from tests.harness.layout import region_of, topology_text
 from tests.harness.resp import Connection
 
 FILES = ROOT / "packaging/container"
 EVENTS = "MERIDIAN_NOTIFY_KEYSPACE_EVENTS"
+STRICT, LOOSE = "MERIDIAN_STRICT_PREFIXES", "MERIDIAN_LOOSE_PREFIXES"
 
 
 class EntryPointTest(SandboxTest):
@@ -107,6 +110,32 @@ class EntryPointTest(SandboxTest):
                            "app --role write --dir volume/credentials").strip()
         self.restart()
         self.assertTrue(self.logs_in(token))
+
+    def test_prefixes_merge_only_when_they_are_given_and_can_be_taken_back(self) -> None:
+        del self.box.environment["MERIDIAN_PASSWORD"], self.box.environment["MERIDIAN_REDIS_TLS"]
+        self.box.topology.unlink()
+        processes = [*region_of("us-east", 7100, nodes=1), *region_of("eu-west", 7200, nodes=1)]
+        self.up(topology_text("test", 1, processes, {"default": "policy: siblings"},
+                              ["queues: {id: 2, replicas: {us-east: 1}, home: us-east}"],
+                              ["db: {id: 100, placement: queues, databases: 0-1}"], merge=None),
+                "--no-wan-emulation")
+        keys = ["sess:1", "it's&\\1", "rl:1"]
+        client = self.connect(7231)
+        client.many([("SET", key, key) for key in keys])
+        for variables, expected in [
+                ("", {}),
+                (f"""{STRICT}="sess:, it's&\\\\" {LOOSE}=rl:""",
+                 {"strict": '"it\'s&\\\\", "sess:"', "loose": '"rl:"'}),
+                (f"{STRICT}=", {"loose": '"rl:"'}),
+                (f"{LOOSE}=rl:", {"loose": '"rl:"'}),
+                (f"{STRICT}=rl: {LOOSE}=", {"strict": '"rl:"'})]:
+            self.shell(f"{variables} bash entry prefixes")
+            shown = re.findall(r"merge: (\w+),.* prefixes: \[(.*)]",
+                               self.shell("meridian topology show"))
+            self.assertEqual(dict(shown), expected)
+            self.assertEqual([client("GET", key).decode() for key in keys], keys)
+        self.says(f"{STRICT}='sess:*' bash entry prefixes", 2, "is no pattern")
+        self.says(f"{LOOSE}=rl: bash entry prefixes", 2, "keep one")
 
     def test_wrong_settings_are_refused(self) -> None:
         for setting, complaint in [(f"{EVENTS}=E/x", "takes letters"),
