@@ -134,6 +134,9 @@ class Container:
         yield f"mount -t proc proc {root}/proc"
         yield f"mount -t tmpfs -o mode=755 tmpfs {root}/dev"
         yield f"mount -t tmpfs -o mode=755 tmpfs {root}/sys"
+        yield f"ln -s /proc/self/fd {root}/dev/fd"
+        for number, name in enumerate(["stdin", "stdout", "stderr"]):
+            yield f"ln -s /proc/self/fd/{number} {root}/dev/{name}"
         devices = [(Path("/dev", name), f"/dev/{name}", "rw") for name in DEVICES]
         for source, target, mode in sorted([*devices, (self.network.hosts, "/etc/hosts", "ro"),
                                             *mounts], key=lambda mount: mount[1]):
