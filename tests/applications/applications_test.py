@@ -9,6 +9,7 @@ pages before and afterwards, but judges only counts.
 import contextlib
 import itertools
 import json
+import operator
 import statistics
 import time
 import unittest
@@ -16,7 +17,7 @@ from collections import Counter
 from pathlib import Path
 
 from tests.applications.load import Browser, Load, Site, Visits, announce, lock, order
-from tests.harness.checks import eventually, poll, wait_until
+from tests.harness.checks import PATIENCE_SECONDS, eventually, poll, wait_until
 from tests.harness.home_case import HOME, HomeCase
 from tests.harness.layout import REGIONS
 from tests.harness.resp import Connection
@@ -42,6 +43,7 @@ NAMESPACE = "app: {id: 10, placement: ordered, database: 0}"
 # This region is never cut off, so no job is in the hands of a worker that loses its home.
 SAFE_REGION = "eu-west"
 SAMPLE_SECONDS = 30
+SERVING_SECONDS = 300
 PAGES = 20
 TIMED_PAGES = 50
 
@@ -109,23 +111,36 @@ class ApplicationsTest(HomeCase):
     def await_served(self, load, count, sites=SITES):
         """Returns what was served from now on, once each of the sites has that many."""
         since = time.monotonic()
-        if not poll(lambda: all(len(load.served(site, since)) >= count for site in sites), 300):
+        if not poll(lambda: all(len(load.served(site, since)) >= count for site in sites),
+                    SERVING_SECONDS):
             self.fail(f"not all of {sites} serve: {load.failures()[-5:]}{self.logs()}")
         return {site: load.served(site, since) for site in sites}
 
     @contextlib.contextmanager
     def business(self, regions_of_workers):
         """Orders are placed and locks taken everywhere during the block, and checked after it."""
-        with contextlib.ExitStack() as workers:
-            for site in SITES:
-                if site.region in regions_of_workers:
-                    workers.enter_context(self.program(site, "worker", *WORKERS[site.application]))
+        with contextlib.ExitStack() as cleanup:
+            workers = [
+                cleanup.enter_context(self.program(site, "worker", *WORKERS[site.application]))
+                for site in SITES if site.region in regions_of_workers]
             with self.orders.running(), self.locks.running():
                 self.await_served(self.orders, 1)
                 yield
             for application in SERVERS:
-                self.check_orders(application)
-                self.check_locks(application)
+                self.await_jobs(application)
+            # A worker that is killed before it has marked its job as done causes a second run.
+            for worker in workers:
+                worker.terminate()
+            for worker in workers:
+                self.assertEqual(worker.wait(PATIENCE_SECONDS), 0, self.logs())
+        for application in SERVERS:
+            self.check_orders(application)
+            self.check_locks(application)
+
+    def await_jobs(self, application):
+        ids = set(map(str, self.orders.answers(application)))
+        lost = poll(lambda: ids - self.noted(f"{application}.jobs").keys(), until=operator.not_)
+        self.assertEqual(lost, set(), f"{application} lost jobs{self.logs()}")
 
     def home_requests_of_pages(self, when):
         """The metric counts all clients of a node, so this is for times without `business`."""
@@ -188,8 +203,7 @@ class ApplicationsTest(HomeCase):
         failed = sum(one.site.application == application for one in self.orders.failures())
         self.assertEqual(max(ids.values()), 1, f"{application} gave an id twice")
         self.assertLessEqual(max(map(int, ids)), len(ids) + failed, f"{application} skipped ids")
-        jobs = poll(lambda: self.noted(f"{application}.jobs"), until=lambda jobs: ids <= jobs)
-        self.assertEqual(ids - jobs, Counter(), f"{application} lost jobs{self.logs()}")
+        jobs = self.noted(f"{application}.jobs")
         self.assertEqual(max(jobs.values()), 1, f"{application} ran a job twice")
         print(f"{application}: {len(ids)} ids and jobs, and {failed} failed orders", flush=True)
 

@@ -23,7 +23,6 @@ const { REDIS_URL, REGION } = process.env;
 const redis = new Redis(REDIS_URL).on("error", console.error);
 const sessions = await createClient({ url: REDIS_URL }).on("error", console.error).connect();
 const limiter = new RateLimiterRedis({ storeClient: redis, points: 1000, duration: 900 });
-const redlock = new Redlock([redis], { retryCount: 0 });
 const receipts = new Queue("receipts", { connection: redis }).on("error", console.error);
 
 const app = express();
@@ -63,12 +62,15 @@ app.get("/order", async (request, response) => {
 
 // The answer says from when to when the lock was certainly held, or is null.
 app.get("/lock", async (request, response) => {
-  let lock;
+  // Redlock reports an error of the server as it does a lock that is taken, but for this event.
+  let lock, fault;
+  const redlock = new Redlock([redis], { retryCount: 0 });
+  redlock.on("clientError", (error) => (fault = error));
   try {
     lock = await redlock.lock("locks:account:1", LOCK_MS);
   } catch (error) {
-    if (error instanceof Redlock.LockError) return response.json(null);
-    throw error;
+    if (fault || !(error instanceof Redlock.LockError)) throw fault ?? error;
+    return response.json(null);
   }
   const since = Date.now();
   await sleep(WORK_MS);
