@@ -209,14 +209,17 @@ class ApplicationsTest(HomeCase):
 
     def check_locks(self, application):
         answers = self.locks.answers(application)
-        self.assertIn(None, answers, f"nobody had to do without the lock of {application}")
+        self.assertIn(False, answers, f"nobody had to do without the lock of {application}")
         holders = {one.site for one in self.locks.outcomes if one.answer}
         self.assertLessEqual({site for site in SITES if site.application == application}, holders)
         # All processes read the clock of this machine.
-        holds = sorted((since, until) for since, until in filter(None, answers) if since < until)
+        times = (map(float, line.split(","))
+                 for line in self.noted(f"{application}.holds").elements())
+        holds = sorted((since, until) for since, until in times if since < until)
+        self.assertGreaterEqual(len(holds), len(REGIONS))
         for earlier, later in itertools.pairwise(holds):
             self.assertLessEqual(earlier[1], later[0], f"{application} gave its lock twice")
-        print(f"{application}: {len(holds)} locks were given, and {answers.count(None)} refused")
+        print(f"{application}: {len(holds)} locks were given, and {answers.count(False)} refused")
 
     def check_news(self):
         texts, regions = zip(*self.news.answers("Express"))

@@ -36,10 +36,14 @@ settings.configure(
 app = Celery("shop", broker=URL, backend=URL)
 
 
+def note(name, line):
+    with open(name, "a") as file:
+        file.write(f"{line}\n")
+
+
 @app.task(name="receipt")
 def receipt(number):
-    with open("Django.jobs", "a") as jobs:
-        print(number, file=jobs)
+    note("Django.jobs", number)
     return number
 
 
@@ -59,16 +63,16 @@ def order(request):
 
 
 def lock(request):
-    """The answer says from when to when the lock was certainly held, or is null."""
+    """A file says from when to when the lock was certainly held, also if its release fails."""
     expiry = time.time() + LOCK_SECONDS
     account = cache.lock("locks:account:1", timeout=LOCK_SECONDS)
     if not account.acquire(blocking=False):
-        return JsonResponse(None, safe=False)
+        return JsonResponse(False, safe=False)
     since = time.time()
     time.sleep(WORK_SECONDS)
-    until = min(time.time(), expiry)
+    note("Django.holds", f"{since},{min(time.time(), expiry)}")
     account.release()
-    return JsonResponse([since, until], safe=False)
+    return JsonResponse(True, safe=False)
 
 
 urlpatterns = [path(view.__name__, view) for view in (page, views, order, lock)]

@@ -1,6 +1,7 @@
 // A shop with Express, which keeps everything at the one Redis of REDIS_URL.
 //
 //     node express_app.mjs PORT
+import { appendFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -60,7 +61,7 @@ app.get("/order", async (request, response) => {
   response.json(id);
 });
 
-// The answer says from when to when the lock was certainly held, or is null.
+// A file says from when to when the lock was certainly held, also if its release then fails.
 app.get("/lock", async (request, response) => {
   // Redlock reports an error of the server as it does a lock that is taken, but for this event.
   let lock, fault;
@@ -70,13 +71,14 @@ app.get("/lock", async (request, response) => {
     lock = await redlock.lock("locks:account:1", LOCK_MS);
   } catch (error) {
     if (fault || !(error instanceof Redlock.LockError)) throw fault ?? error;
-    return response.json(null);
+    return response.json(false);
   }
   const since = Date.now();
   await sleep(WORK_MS);
   const until = Math.min(Date.now(), lock.expiration);
+  appendFileSync("Express.holds", `${since},${until}\n`);
   await lock.unlock();
-  response.json([since / 1000, until / 1000]);
+  response.json(true);
 });
 
 app.get("/announce", async (request, response) => {
