@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/glob.h"
 #include "base/hash.h"
-#include "io/redis/key_patterns.h"
 
 namespace meridian::cli {
 
@@ -326,8 +326,7 @@ void Mirror::AdvanceScan() {
 }
 
 Result<Done> Mirror::SyncEverywhere(std::vector<Bytes> keys) {
-  std::erase_if(
-      keys, [&](const Bytes& key) { return !io::redis::MatchesPattern(options_.pattern, key); });
+  std::erase_if(keys, [&](const Bytes& key) { return !Matches(options_.pattern, key); });
   for (const std::uint32_t database : used_) {
     if (const Result<std::size_t> synced = Sync(database, keys); !synced) return synced.failure();
   }

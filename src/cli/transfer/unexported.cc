@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "api/pages.h"
+#include "base/glob.h"
 #include "cli/connect.h"
 #include "client/blocking_client.h"
-#include "io/redis/key_patterns.h"
 
 namespace meridian::cli {
 namespace {
@@ -16,9 +16,7 @@ Result<bool> HasMatchingKey(const topology::Topology& topology, RegionId region,
                             const std::string& space, const Bytes& pattern) {
   const auto client = client::BlockingClient::Open(topology, ClientSettingsFor(region));
   if (!client) return client.failure();
-  const auto matches = [&](const api::ListedKey& listed) {
-    return io::redis::MatchesPattern(pattern, listed.key);
-  };
+  const auto matches = [&](const api::ListedKey& listed) { return Matches(pattern, listed.key); };
   api::ListKeys list{space};
   do {
     const api::ClientAnswer answer = (*client)->Do(list, kListingPatience);
