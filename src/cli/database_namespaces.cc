@@ -24,17 +24,18 @@ std::map<std::uint32_t, Namespaces> NamespacesByDatabase(const topology::Topolog
   return databases;
 }
 
-const topology::Namespace& NamespaceOfKey(const topology::Topology& topology,
-                                          const topology::Namespace& space, ByteView key) {
+const topology::Namespace& NamespaceOfKey(const topology::Topology& topology, NamespaceId space,
+                                          ByteView key) {
   const topology::KeyRouting routing(topology);
-  const DatabaseRouting* const divided = routing.Of(space.id);
-  return divided == nullptr ? space : *topology.FindNamespace(divided->ServerOf(key));
+  const DatabaseRouting* const divided = routing.Of(space);
+  return *topology.FindNamespace(divided == nullptr ? space : divided->ServerOf(key));
 }
 
 std::string FollowPrefix(const topology::Topology& topology, const std::string& space,
                          ByteView key) {
   const topology::Namespace* const named = topology.FindNamespace(space);
-  const std::string& server = named == nullptr ? space : NamespaceOfKey(topology, *named, key).name;
+  const std::string& server =
+      named == nullptr ? space : NamespaceOfKey(topology, named->id, key).name;
   if (server != space) Complain("this key belongs to namespace " + server);
   return server;
 }

@@ -18,8 +18,8 @@ using Namespaces = std::vector<const topology::Namespace*>;
 std::map<std::uint32_t, Namespaces> NamespacesByDatabase(const topology::Topology& topology);
 
 // Returns the namespace that serves the key in the database of `space`, or else `space` itself.
-const topology::Namespace& NamespaceOfKey(const topology::Topology& topology,
-                                          const topology::Namespace& space, ByteView key);
+const topology::Namespace& NamespaceOfKey(const topology::Topology& topology, NamespaceId space,
+                                          ByteView key);
 // The same by names, for a command. It says so if it chooses another namespace.
 std::string FollowPrefix(const topology::Topology& topology, const std::string& space,
                          ByteView key);

@@ -176,8 +176,8 @@ class MovingKeysReader {
 
 std::string FiguresOfMovingKeys(const MovingKeys& keys) {
   if (keys.count == 0) return "no keys";
-  const std::string text = FormatCount(keys.count) + (keys.count == 1 ? " key" : " keys") +
-                           ", about " + FormatBytes(keys.bytes);
+  std::string text = FormatCount(keys.count) + (keys.count == 1 ? " key" : " keys") + ", about " +
+                     FormatBytes(keys.bytes);
   if (keys.sample.size() == keys.count) return text;
   return text + " (estimated from " + FormatCount(keys.sample.size()) + " of them)";
 }

@@ -203,7 +203,7 @@ std::string SavedNamespaceFor(const RestoreOptions& options, const api::SavedReg
   const topology::Namespace* const named =
       saved.topology ? saved.topology->FindNamespace(options.space) : nullptr;
   if (named == nullptr || options.key.empty() || !options.renames.empty()) return options.space;
-  return NamespaceOfKey(*saved.topology, *named, options.key).name;
+  return NamespaceOfKey(*saved.topology, named->id, options.key).name;
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ KeySpaces KeySpacesOf(const topology::Topology& topology) {
 std::vector<Bytes> KeysOfChosenSpaces(const topology::Topology& topology, const Namespaces& spaces,
                                       const KeyChoice& choice) {
   const Bytes start = choice.pattern.substr(0, choice.pattern.find_first_of("*?[\\"));
-  const NamespaceId of_start = NamespaceOfKey(topology, *spaces.front(), start).id;
+  const NamespaceId of_start = NamespaceOfKey(topology, spaces.front()->id, start).id;
   const auto may_match = [&](const Bytes& prefix) { return prefix.starts_with(start); };
   std::vector<Bytes> keys;
   for (const topology::Namespace* const space : spaces) {
