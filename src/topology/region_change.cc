@@ -157,8 +157,11 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
   region->state = for_good ? RegionState::kRemoved : RegionState::kLeaving;
   DropLinksOfRemoved(next);
   for (Placement& placement : next.placements) {
-    const bool is_used =
-        std::ranges::count(next.namespaces, placement.id, &Namespace::placement) != 0;
+    // The move out of a dead home never ends, so the removal gives its keys up.
+    const bool is_used = std::ranges::any_of(next.namespaces, [&](const Namespace& space) {
+      const bool is_given_up = space.is_leaving && for_good && placement.home == region->id;
+      return space.placement == placement.id && !is_given_up;
+    });
     std::map<RegionId, std::uint32_t> others = placement.Staying();
     others.erase(region->id);
     if (placement.HasLog() && placement.replicas.contains(region->id) && !others.empty()) {
@@ -172,10 +175,10 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
     }
     if (is_used && placement.home == region->id) {
       return Invalid(name + " is the home of placement " + placement.name +
-                     ", which cannot move. Save its keys with `meridian export` if it still runs. "
-                     "Then take its namespaces out of the topology, which gives up their keys, "
-                     "apply that, and run this command again. New namespaces in a new home can "
-                     "have the same `database` numbers");
+                     ", which cannot move. First take its namespaces out of the topology, which "
+                     "gives up their keys, apply that, and run this command again. New namespaces "
+                     "in another placement can have the same `database` numbers, and then get the "
+                     "keys if this region still runs");
     }
     if (!for_good) continue;
     placement.replicas.erase(region->id);
