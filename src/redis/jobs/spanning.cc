@@ -119,7 +119,7 @@ Bytes BeginningOfMatches(const Call& call) {
   Bytes pattern;
   if (call.command->run.start == ScanKeys) {
     pattern = ScanOptionsOf(call.words, std::nullopt).pattern;
-  } else if (call.command->name == "keys") {
+  } else if (call.command->run.start == KeysMatching) {
     pattern = call.words[1];
   }
   return pattern.substr(0, pattern.find_first_of("*?[\\"));
