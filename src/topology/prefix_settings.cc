@@ -56,7 +56,7 @@ std::string ObjectionToPrefixes(const Topology& topology, const Namespace& space
   if (number >= databases.size() || databases[number] == nullptr ||
       !ServesRedis(*databases[number])) {
     return database + " needs a namespace without prefixes for its other keys; give one " +
-           "`database: " + std::to_string(number) + '`';
+           "`database: " + std::to_string(number) + "` and `policy: lww`";
   }
   if (number == 0 && topology.redis_sharded)
     return "`redis_cluster: sharded` divides database 0 by slots, so it cannot have prefixes";

@@ -36,7 +36,7 @@ TEST(DatabaseRoutingTest, OnlyMovingKeysAreHeld) {
   EXPECT_EQ(MisroutingIn(routing.WhyNotIn({1}, "a:1")), Misrouting::kElsewhere);
   EXPECT_EQ(MisroutingIn(routing.WhyNotIn({1}, "b:1")), Misrouting::kHeld);
   EXPECT_EQ(MisroutingIn(routing.WhyNotIn({2}, "b:1")), Misrouting::kHeld);
-  EXPECT_THAT(routing.WhyNotIn({2}, "x\r\ny"), testing::HasSubstr(R"('x\r\ny')"));
+  EXPECT_THAT(routing.WhyNotIn({2}, "x\r\ny"), testing::HasSubstr(R"('x\x0d\ny')"));
 }
 
 }  // namespace

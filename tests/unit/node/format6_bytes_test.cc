@@ -56,7 +56,7 @@ regions:
 placements:
   p: {id: 1, replicas: {r: 1}}
 namespaces:
-  default: {id: 1, placement: p, database: 0}
+  default: {id: 1, placement: p, policy: lww, database: 0}
   local: {id: 2, placement: p, database: 0, prefixes: ["a:"]}
 )"));
   topology.key_move = {topology::KeyMove::Stage::kHolding, {{0, "", {1}}}, 300, 6};

@@ -20,7 +20,7 @@ constexpr const char* kLocalSessions =
 
 std::string FileWithSpaces(const std::string& spaces, std::uint64_t epoch = 0) {
   return (epoch == 0 ? "" : "epoch: " + std::to_string(epoch) + '\n') + R"(merge: loose
-partitions: 4
+partitions: 16
 regions:
   us: {id: 1, nodes: {us-1: {id: 1, rack: a, host: h1, http: 1, ring: 2, client: 3, redis: 4}},
        gateways: {us-gw: {id: 1, host: h1, http: 5, ring: 6, wan: 7}}}

@@ -441,6 +441,7 @@ std::size_t SizeInEarlierFormat(RingMessage message) {
   if (auto* const call = std::get_if<BarrierCall>(&message)) call->scope = {};
   if (auto* const bundle = std::get_if<Bundle>(&message)) bundle->addressee = {};
   if (auto* const answer = std::get_if<HomeAnswer>(&message)) answer->hold = {};
+  if (auto* const marks = std::get_if<RegionMarks>(&message)) marks->reached = {};
   return Pack(message).size();
 }
 
