@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/namespace_refusals.h"
+
 namespace meridian::api {
 namespace {
 
@@ -18,7 +20,7 @@ std::string MissingNamespace(const topology::Topology& topology, const std::stri
   if (namespaces.size() > kNamesShown) {
     names += " and " + std::to_string(namespaces.size() - kNamesShown) + " more";
   }
-  return "there is no namespace '" + name + "'; there are " + names;
+  return std::string(kNoSuchNamespace) + name + "'; there are " + names;
 }
 
 }  // namespace meridian::api

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/namespace_refusals.h"
 #include "base/printable.h"
 
 namespace meridian {
@@ -47,7 +48,9 @@ std::string DatabaseRouting::WhyNotIn(NamespaceId space, ByteView key) const {
 
 Misrouting MisroutingIn(ByteView refusal) {
   if (refusal.starts_with(kHeldForMove)) return Misrouting::kHeld;
-  return refusal.starts_with(kWrongNamespace) ? Misrouting::kElsewhere : Misrouting::kNone;
+  const bool is_gone = refusal.starts_with(kNoSuchNamespace) || refusal.starts_with(kNoSuchHome);
+  return is_gone || refusal.starts_with(kWrongNamespace) ? Misrouting::kElsewhere
+                                                         : Misrouting::kNone;
 }
 
 std::string QuotedKey(ByteView key) {

@@ -6,6 +6,7 @@
 #include "api/perhaps_done.h"
 #include "api/region_rules.h"
 #include "api/request_rules.h"
+#include "base/namespace_refusals.h"
 #include "local/messages/home_messages.h"
 #include "node/home_backups/backup_run.h"
 
@@ -43,8 +44,7 @@ void HomeRequests::Start(Actor actor) {
 std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Namespace* space) const {
   const topology::Topology& topology = ring_.topology();
   const topology::Placement* const home = space == nullptr ? nullptr : topology.HomeOf(*space);
-  if (home == nullptr)
-    return Refused(api::Status::kBadRequest, "the namespace has no home, or has been removed");
+  if (home == nullptr) return Refused(api::Status::kBadRequest, std::string(kNoSuchHome));
   if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
     return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
   }
