@@ -27,14 +27,18 @@ void MovePoll::Begin(Moment now, std::uint64_t term, std::vector<PlacementId> pl
   Tick(now);
 }
 
+// In a long round those that have reported are called too, so that their status names the cause.
 void MovePoll::Tick(Moment now) {
   if (awaited_.empty() || now.monotonic < call_at_) return;
   const Duration waited = now.monotonic - began_;
   call_at_ = now.monotonic + std::clamp(std::max(2 * round_trip_, waited / 4), kBetweenMoveCallsMin,
                                         kBetweenMoveCallsMax);
-  for (const auto& [node, hindrance] : awaited_) {
+  for (const auto& [node, hindrance] : awaited_) taken_.try_emplace(node);
+  for (const auto& [node, batch] : taken_) {
+    const bool is_told = waited >= kBetweenMoveCallsMax && ring_.topology().Has(node);
+    if (!awaited_.contains(node) && !is_told) continue;
     call_.to = node;
-    call_.batch = taken_[node];
+    call_.batch = batch;
     send_(now, call_, repeats_);
   }
   ++repeats_;
