@@ -256,7 +256,8 @@ class TokensTest(HomeCase):
         self.assertEqual(narrow("LPUSH", "mail", "b"), 2)
         self.refused(narrow, ("MOVE", "mail", 2), ("COPY", "mail", "copy", "DB", 2),
                      ("EVAL", "return redis.call('MOVE', 'mail', 2)", 0),
-                     ("PUBLISH", "news", "x"), reason="NOPERM|namespace")
+                     reason="NOPERM|namespace")
+        self.assertEqual(narrow("PUBLISH", "news", "x"), 0)
         self.refused(narrow, ("EVAL", "redis.call('SELECT', 2) return redis.call('GET', 'pay')", 0),
                      reason="(?i)NOPERM|not allowed|select")
         with self.assertRaisesRegex(OSError, "NOPERM"):
