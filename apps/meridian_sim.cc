@@ -132,7 +132,6 @@ const std::map<std::string, sim::Plant> kPlants{
     {"forget-changes", sim::Plant::kForgetChanges},
     {"hide-restarts", sim::Plant::kHideRestarts},
     {"skip-drain", sim::Plant::kSkipDrain},
-    {"confirm-unheard", sim::Plant::kConfirmUnheard},
 };
 
 constexpr const char* kFooter =

@@ -1,13 +1,15 @@
 #include "redis/multi.h"
-#include "redis/text.h"
 
 #include <algorithm>
 #include <utility>
+
+#include "redis/text.h"
 
 namespace meridian::redis {
 
 std::vector<ByteView> Queued::KeysBefore(std::size_t end) const {
   std::vector<ByteView> keys;
+  keys.reserve(watched.size());
   for (const auto& one : watched) keys.emplace_back(one->key);
   for (std::size_t place = 0; place < end; ++place) {
     const std::vector<Bytes>& words = commands[place];
@@ -47,7 +49,7 @@ bool Multi::Admit(Call& call) {
 
 bool Multi::Count(Call& call) {
   std::size_t bytes = queued_.bytes;
-  for (const Bytes& word : call.words) bytes += sizeof word + word.size();
+  for (const Bytes& word : call.words) bytes += sizeof(Bytes) + word.size();
   if (const CommandLimits limits = call.around->Limits(); bytes > limits.queued_bytes()) {
     call.Fail(limits.Exceeded("ERR watched keys and queued commands are limited to " +
                               MebibytesText(limits.queued_bytes())));

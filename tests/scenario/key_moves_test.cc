@@ -161,6 +161,7 @@ TEST_F(KeyMovesTest, ATransactionThatWasQueuedBeforeIsJudgedByItsNewNamespace) {
 
 TEST_F(KeyMovesTest, AScanThatAMoveInterruptsMissesNoKey) {
   std::vector<RedisWords> writes;
+  writes.reserve(60);
   for (int i = 0; i < 60; ++i)
     writes.push_back({"SET", (i % 2 == 0 ? "a:" : "k") + std::to_string(i), "v"});
   Pipe(1, writes);
@@ -206,6 +207,29 @@ TEST_F(KeyMovesTest, AWriteOfAnEarlierTermOrToAServedKeyIsRefused) {
   EXPECT_THAT(write("a:1", term), HasSubstr("no key that is served"));
   EXPECT_EQ(write("b:1", term), "");
 }
+
+// The other home is not in the mover's region, so its reports pass the network and its plants.
+class RestartDuringMoveTest : public testing::WithParamInterface<Plant>, public DividedSystem {
+ protected:
+  RestartDuringMoveTest()
+      : DividedSystem({{Place::kMerged, Place::kOtherHome}, false, topology::Merge::kLoose},
+                      GetParam()) {}
+};
+
+TEST_P(RestartDuringMoveTest, AChangeWhoseNoteIsLostIsCopiedUnlessTheRestartIsHidden) {
+  const std::uint16_t home = Present().HomeOf(*Present().FindNamespace("other"))->home.value;
+  ASSERT_EQ(Say(home, {"SET", "b:1", "old"}), "+OK\r\n");
+  Edit(Usual());
+  s_.RunFor(seconds(3));
+  ASSERT_EQ(Say(home, {"SET", "b:1", "new"}), "+OK\r\n");
+  s_.cluster().Crash(Scenario::Node(home, 1), false);
+  s_.cluster().Start(Scenario::Node(home, 1));
+  ASSERT_TRUE(AwaitEnd());
+  EXPECT_EQ(Say(1, {"GET", "b:1"}), Text(GetParam() == Plant::kNothing ? "new" : "old"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Plants, RestartDuringMoveTest,
+                         testing::Values(Plant::kNothing, Plant::kHideRestarts));
 
 }  // namespace
 }  // namespace meridian::sim

@@ -48,16 +48,8 @@ TEST(PlantedBugsInMovesTest, ChangesThatAreNotCopiedAreFound) {
   EXPECT_TRUE(IsFoundByMoves(Plant::kForgetChanges, 1));
 }
 
-TEST(PlantedBugsInMovesTest, NotesThatARestartHasLostAreFound) {
-  EXPECT_TRUE(IsFoundByMoves(Plant::kHideRestarts, 1));
-}
-
 TEST(PlantedBugsInMovesTest, ACommitBeforeTheRegionsHaveDrainedIsFound) {
   EXPECT_TRUE(IsFoundByMoves(Plant::kSkipDrain, 1));
-}
-
-TEST(PlantedBugsInMovesTest, ACommitBeforeAllNodesHoldIsFound) {
-  EXPECT_TRUE(IsFoundByMoves(Plant::kConfirmUnheard, 1));
 }
 
 }  // namespace

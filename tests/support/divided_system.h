@@ -25,9 +25,10 @@ class DividedSystem : public testing::Test {
     return {{Place::kMerged, Place::kWithRest}, false, topology::Merge::kLoose};
   }
 
-  explicit DividedSystem(const KeyDivision& division = Usual())
+  explicit DividedSystem(const KeyDivision& division = Usual(), Plant plant = Plant::kNothing)
       : s_(ClusterOptions{.topology = MakeDividedTopology({1, 1, 1, 1, 4, 3, 1}, {1},
-                                                          topology::Survives::kRegion, division)}) {
+                                                          topology::Survives::kRegion, division),
+                          .plant = plant}) {
     s_.cluster().network().SetQuality({}, {kOneWay, kOneWay});
     s_.RunFor(std::chrono::seconds(8));
   }

@@ -64,12 +64,10 @@ void MoveReporter::OnCall(Moment now, local::KeyMoveCall call) {
   if (call.term == term_) progress_ = call.progress;
   std::string hindrance = HindranceOf(call);
   hindered_.reset();
-  if (!hindrance.empty()) {
-    hindered_ = call;
-    hindered_at_ = now.monotonic;
-    look_at_ = now.monotonic + kBetweenLooksAtHindrance;
-  }
-  Answer(now, call, std::move(hindrance));
+  if (hindrance.empty()) return Answer(now, call, {});
+  hindered_at_ = now.monotonic;
+  look_at_ = now.monotonic + kBetweenLooksAtHindrance;
+  Answer(now, hindered_.emplace(std::move(call)), std::move(hindrance));
 }
 
 void MoveReporter::Tick(Moment now) {

@@ -57,6 +57,7 @@ class ConversingCopier final : public api::KeyCopier {
   ConversingCopier(Moment now, Terms terms)
       : places_(now.wall), conversation_(around_, {}, RespLimits::Of(terms.limits)) {
     std::vector<Database> databases;
+    databases.reserve(terms.spaces.size());
     for (Space& space : terms.spaces) {
       databases.push_back({.space = std::move(space.name),
                            .placement = space.placement,

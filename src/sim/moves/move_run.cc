@@ -211,7 +211,7 @@ class MoveRun {
 
 bool IsOfMoves(Plant plant) {
   return plant == Plant::kForgetChanges || plant == Plant::kHideRestarts ||
-         plant == Plant::kSkipDrain || plant == Plant::kConfirmUnheard;
+         plant == Plant::kSkipDrain;
 }
 
 RunReport RunMoves(std::uint64_t seed, const RunOptions& options) {

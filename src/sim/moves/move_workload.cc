@@ -264,6 +264,7 @@ void MoveWorkload::CheckRegion(ProcessId node) {
                     std::to_string(count.sent) + " increments");
   }
   std::vector<RedisWords> reads;
+  reads.reserve(cells_.size());
   for (const auto& [read, cell] : cells_) reads.push_back(read);
   for (const Bytes& key : cold_keys_) reads.insert(reads.end(), {{"GET", key}, {"TTL", key}});
   const std::shared_ptr<RedisConnection> connection = ConnectByRing(cluster_, node);

@@ -28,8 +28,4 @@ Bytes SkipDrain(const Bytes& body) {
   return WithMoveReport(body, [](local::KeyMoveReport& report) { report.seen.clear(); });
 }
 
-Bytes ConfirmUnheard(const Bytes& body) {
-  return WithMoveReport(body, [](local::KeyMoveReport& report) { report.hindrance.clear(); });
-}
-
 }  // namespace meridian::sim

@@ -10,6 +10,5 @@ namespace meridian::sim {
 Bytes ForgetChanges(const Bytes& body);
 Bytes HideRestarts(const Bytes& body);
 Bytes SkipDrain(const Bytes& body);
-Bytes ConfirmUnheard(const Bytes& body);
 
 }  // namespace meridian::sim

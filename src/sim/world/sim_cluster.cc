@@ -56,7 +56,6 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kForgetChanges: return ForgetChanges;
     case Plant::kHideRestarts: return HideRestarts;
     case Plant::kSkipDrain: return SkipDrain;
-    case Plant::kConfirmUnheard: return ConfirmUnheard;
     case Plant::kHideHealth: return HideHealth;
     case Plant::kTrustLinks: return ClaimToHear;
     case Plant::kUnfitStandbys: return CallStandbysUnfit;

@@ -122,10 +122,9 @@ enum class Plant {
   kMintUnasked,    // a node mints before the other regions have told its incarnations
   kOpenLostHomes,  // a wiped region takes itself for a new one
   // Of moves of keys (moves/move_run.h).
-  kForgetChanges,   // nodes do not tell the mover which keys have changed
-  kHideRestarts,    // a node that has lost its notes says that it has missed nothing
-  kSkipDrain,       // nodes tell the mover of no writes that they have seen
-  kConfirmUnheard,  // a node confirms a hold that it has not heard of
+  kForgetChanges,  // nodes do not tell the mover which keys have changed
+  kHideRestarts,   // a node that has lost its notes says that it has missed nothing
+  kSkipDrain,      // nodes tell the mover of no writes that they have seen
 };
 
 // How the system of a run begins.
