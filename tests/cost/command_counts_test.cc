@@ -22,9 +22,9 @@ class CountedNode {
  public:
   explicit CountedNode(topology::Topology topology = test::TopologyOfOne())
       : node_(Options(std::move(topology)), disk_, signer_, log_) {
-    around_.databases = [this] { return redis::DatabasesIn(node_.ring()); };
     node_.Start(now_);
     for (int i = 0; i < 20; ++i) Pass();
+    around_.databases = [databases = redis::DatabasesIn(node_.ring())] { return databases; };
   }
 
   // The first runs create the key, and take its partition over. Of the later ones the cheapest
