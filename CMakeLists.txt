@@ -36,26 +36,27 @@ meridian_library(base     third_party_cereal third_party_xxhash third_party_sodi
 meridian_library(crdt     meridian_base)
 meridian_library(types    meridian_crdt meridian_base)
 meridian_library(homelog  meridian_base)
+meridian_library(resp     meridian_base)
 meridian_library(topology meridian_crdt meridian_base third_party_yaml)
 meridian_library(api      meridian_topology meridian_crdt meridian_base)
-meridian_library(redis    meridian_api meridian_topology meridian_types meridian_base third_party_lua
-                          third_party_mpack third_party_openssl)
+meridian_library(redis    meridian_api meridian_topology meridian_types meridian_resp meridian_base
+                          third_party_lua third_party_mpack third_party_openssl)
 meridian_library(local    meridian_api meridian_topology meridian_types meridian_crdt meridian_base
                           third_party_json)
 meridian_library(wan      meridian_local meridian_api meridian_topology meridian_crdt meridian_base
                           third_party_json)
 meridian_library(node     meridian_wan meridian_local meridian_api meridian_topology meridian_types
                           meridian_homelog meridian_crdt meridian_base third_party_json)
-meridian_library(io       meridian_redis meridian_api meridian_base third_party_rocksdb third_party_zmq
-                          third_party_zstd third_party_openssl third_party_curl third_party_boost
-                          third_party_hiredis
+meridian_library(io       meridian_redis meridian_api meridian_resp meridian_base third_party_rocksdb
+                          third_party_zmq third_party_zstd third_party_openssl third_party_curl
+                          third_party_boost third_party_hiredis
                           third_party_spdlog third_party_prometheus third_party_json
                           Threads::Threads)
 meridian_library(sim      meridian_node meridian_wan meridian_local meridian_api meridian_topology
                           meridian_redis meridian_types meridian_homelog meridian_crdt meridian_base)
 meridian_library(client   meridian_io meridian_api meridian_topology meridian_crdt meridian_base)
 meridian_library(cli      meridian_client meridian_io meridian_api meridian_topology meridian_types
-                          meridian_crdt meridian_base third_party_json third_party_cli11)
+                          meridian_resp meridian_crdt meridian_base third_party_json third_party_cli11)
 # What GET /openapi.yaml shows is a file of docs/.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docs/openapi.yaml)
 file(READ docs/openapi.yaml MERIDIAN_OPENAPI)

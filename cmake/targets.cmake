@@ -40,7 +40,7 @@ function(meridian_library folder)
       meridian_precompile(${name} local ${unoptimized})
     elseif(folder MATCHES "^(cli|sim)$")
       meridian_precompile(${name} ${folder} ${unoptimized})
-    elseif(NOT folder STREQUAL "base")
+    elseif(NOT folder MATCHES "^(base|resp)$")
       meridian_precompile(${name} api ${unoptimized})
     endif()
   else()
@@ -51,8 +51,8 @@ endfunction()
 
 set(MERIDIAN_ALL_LIBRARIES
   meridian_cli meridian_client meridian_sim meridian_io meridian_node meridian_wan meridian_local
-  meridian_redis meridian_api meridian_topology meridian_types meridian_homelog meridian_crdt
-  meridian_base)
+  meridian_redis meridian_api meridian_topology meridian_types meridian_homelog meridian_resp
+  meridian_crdt meridian_base)
 
 add_custom_target(apps)
 

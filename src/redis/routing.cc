@@ -7,7 +7,7 @@
 #include "redis/client_rights.h"
 #include "redis/command_table.h"
 #include "redis/multi.h"
-#include "redis/parsed_reply.h"
+#include "redis/reply_view.h"
 
 namespace meridian::redis {
 namespace {
@@ -88,7 +88,7 @@ void AddEarlierResults(Call& call) {
   if (!call.carried && !has_run_part) return;
   Bytes bytes = call.reply.Take();
   ByteView rest = bytes;
-  const ParsedReply last = ParsedReply::Take(rest).value_or(ParsedReply{});
+  const ReplyView last = ReplyView::Take(rest).value_or(ReplyView{});
   call.reply = Reply(call.reply.resp());
   if (last.IsError() && has_run_part) {
     std::ranges::replace(call.queued->replies, Bytes(), bytes);

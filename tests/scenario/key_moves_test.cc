@@ -92,6 +92,76 @@ TEST_F(KeyMovesTest, AListAndItsBlockedPopFollowToAnotherHome) {
   EXPECT_THAT(*popped, ElementsAre(HasSubstr("one")));
 }
 
+TEST_F(KeyMovesTest, StreamsKeepTheirEntriesGroupsAndTtlsInAnotherHome) {
+  std::vector<RedisWords> writes{{"XGROUP", "CREATE", "b:empty", "g", "0", "MKSTREAM"}};
+  for (int i = 1; i <= 700; ++i) {
+    writes.push_back({"XADD", "b:log", std::to_string(i), "f", std::to_string(i)});
+    writes.push_back({"RPUSH", "b:list", std::to_string(i)});
+  }
+  writes.insert(writes.end(),
+                {{"XGROUP", "CREATE", "b:log", "g", "0"},
+                 {"XGROUP", "CREATECONSUMER", "b:log", "g", "idle"},
+                 {"XREADGROUP", "GROUP", "g", "c", "COUNT", "9", "STREAMS", "b:log", ">"},
+                 {"XACK", "b:log", "g", "4"},
+                 {"XTRIM", "b:log", "MINID", "3"},
+                 {"XDEL", "b:log", "7", "700"},
+                 {"EXPIRE", "b:log", "5000"},
+                 {"EXPIRE", "b:list", "6000"}});
+  ASSERT_THAT(Pipe(1, writes), testing::Each(testing::Not(testing::StartsWith("-"))));
+  const std::vector<RedisWords> reads{
+      {"XRANGE", "b:log", "-", "+"},  {"XINFO", "GROUPS", "b:log"},
+      {"XPENDING", "b:log", "g"},     {"EXPIRETIME", "b:log"},
+      {"XINFO", "GROUPS", "b:empty"}, {"LRANGE", "b:list", "0", "-1"},
+      {"EXPIRETIME", "b:list"},       {"DBSIZE"}};
+  const std::vector<Bytes> before = Pipe(2, reads);
+  for (const Place place : {Place::kOtherHome, Place::kWithRest}) {
+    Move(WithB(place));
+    EXPECT_EQ(Pipe(2, reads), before);
+  }
+  EXPECT_THAT(Say(2, {"XADD", "b:log", "700", "f", "v"}), HasSubstr("equal or smaller"));
+}
+
+TEST_F(KeyMovesTest, AGroupGetsEachEntryOnceWhileItsStreamMoves) {
+  Say(1, {"XGROUP", "CREATE", "b:log", "g", "0", "MKSTREAM"});
+  Say(1, {"XGROUP", "CREATE", "b:quiet", "g", "0", "MKSTREAM"});
+  const std::shared_ptr<RedisConnection> waiter = Connect(2);
+  const auto woken = Begin(*waiter, {{"XREAD", "BLOCK", "0", "STREAMS", "b:quiet", "$"},
+                                     {"XREADGROUP", "GROUP", "g", "c", "STREAMS", "b:quiet", ">"}});
+  Edit(WithB(Place::kOtherHome));
+  int added = 0;
+  for (bool is_woken = false; added < 200 && (added == 0 || Present().key_move);) {
+    // This entry comes before the reader has found its way to the new home.
+    if (Present(3).committed_moves == 1 && !std::exchange(is_woken, true))
+      Say(3, {"XADD", "b:quiet", "1", "f", "first"});
+    const Bytes id = std::to_string(++added) + "-0";
+    EXPECT_THAT(Pipe(3, {{"XADD", "b:log", id, "f", "v"},
+                         {"XREADGROUP", "GROUP", "g", "c", "STREAMS", "b:log", ">"},
+                         {"XACK", "b:log", "g", std::to_string(added - 1)}}),
+                ElementsAre(Text(id), HasSubstr("*1\r\n*2\r\n" + Text(id)),
+                            added == 1 ? ":0\r\n" : ":1\r\n"));
+  }
+  ASSERT_EQ(Present().committed_moves, 1U);
+  EXPECT_EQ(Say(1, {"XLEN", "b:log"}), ':' + std::to_string(added) + "\r\n");
+  EXPECT_THAT(Say(1, {"XPENDING", "b:log", "g"}), HasSubstr("*4\r\n:1\r\n"));
+  EXPECT_THAT(*woken, ElementsAre(HasSubstr("first"), HasSubstr("first")));
+}
+
+TEST_F(KeyMovesTest, APopThatNeverReachesItsClientIsPutBackBeforeItsListMoves) {
+  Say(1, {"RPUSH", "b:list", "job"});
+  const auto slow = std::make_shared<RedisConnection>(
+      s_.cluster(), Scenario::Node(2, 1),
+      RedisConnectionOptions{.spaces = {}, .write_time = seconds(30)});
+  Begin(*slow, {{"LPOP", "b:list"}});
+  s_.RunFor(seconds(1));
+  ASSERT_EQ(Say(1, {"LLEN", "b:list"}), ":0\r\n");
+  Edit(WithB(Place::kOtherHome));
+  s_.RunFor(seconds(8));
+  slow->Close();
+  s_.RunFor(seconds(30));
+  EXPECT_TRUE(AwaitEnd());
+  EXPECT_EQ(Say(1, {"LPOP", "b:list"}), Text("job"));
+}
+
 TEST_F(KeyMovesTest, AListStopsAMoveToMergedDataUntilItIsGone) {
   Pipe(1, {{"RPUSH", "b:secret", "x"}, {"SET", "b:1", "v"}});
   Edit(WithB(Place::kMerged));
@@ -131,6 +201,19 @@ TEST_F(KeyMovesTest, AHoldThatARegionInterruptsIsGivenUpAndTriedAgain) {
   s_.Heal();
   EXPECT_TRUE(AwaitEnd());
   EXPECT_EQ(Say(3, {"INCR", "b:n"}), ":2\r\n");
+}
+
+TEST_F(KeyMovesTest, ARegionThatHasNotHeardOfAHoldLosesNoWrite) {
+  Edit({{}, false, topology::Merge::kLoose});
+  ASSERT_TRUE(RunUntil([this] {
+    return Present().key_move && Present().key_move->stage == topology::KeyMove::Stage::kHolding;
+  }));
+  s_.Crash(Scenario::Gateway(3));
+  s_.RunFor(seconds(5));
+  EXPECT_EQ(Say(3, {"INCR", "a:n"}), ":1\r\n");
+  s_.Restart(Scenario::Gateway(3));
+  EXPECT_TRUE(AwaitEnd());
+  EXPECT_EQ(Say(1, {"GET", "a:n"}), Text("1"));
 }
 
 TEST_F(KeyMovesTest, OtherKeysDoNotWaitForAHold) {
@@ -218,14 +301,16 @@ class RestartDuringMoveTest : public testing::WithParamInterface<Plant>, public 
 
 TEST_P(RestartDuringMoveTest, AChangeWhoseNoteIsLostIsCopiedUnlessTheRestartIsHidden) {
   const std::uint16_t home = Present().HomeOf(*Present().FindNamespace("other"))->home.value;
-  ASSERT_EQ(Say(home, {"SET", "b:1", "old"}), "+OK\r\n");
+  ASSERT_EQ(Say(home, {"MSET", "b:1", "old", "b:2", "old"}), "+OK\r\n");
   Edit(Usual());
   s_.RunFor(seconds(3));
   ASSERT_EQ(Say(home, {"SET", "b:1", "new"}), "+OK\r\n");
+  ASSERT_EQ(Say(home, {"DEL", "b:2"}), ":1\r\n");
   s_.cluster().Crash(Scenario::Node(home, 1), false);
   s_.cluster().Start(Scenario::Node(home, 1));
   ASSERT_TRUE(AwaitEnd());
   EXPECT_EQ(Say(1, {"GET", "b:1"}), Text(GetParam() == Plant::kNothing ? "new" : "old"));
+  EXPECT_EQ(Say(1, {"EXISTS", "b:2"}), GetParam() == Plant::kNothing ? ":0\r\n" : ":1\r\n");
 }
 
 INSTANTIATE_TEST_SUITE_P(Plants, RestartDuringMoveTest,

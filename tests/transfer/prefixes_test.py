@@ -175,12 +175,10 @@ class PrefixesTest(SandboxTest):
         for command in ("plan next.yaml", "apply next.yaml --yes"):
             told = self.shell(f"meridian topology {command}", 1)
             self.assertIn("has 1 list, which only a home can hold: 'q:list'", told)
-            self.assertIn("has 1 stream, which cannot move: 'q:stream'", told)
+            self.assertIn("has 1 stream, which only a home can hold: 'q:stream'", told)
         self.edit(topology(APP, sessions("sess:"),
                            'jobs: {id: 4, placement: second, database: 0, prefixes: ["q:"]}'))
-        self.assertNotIn("q:list", self.shell("meridian topology plan next.yaml", 1))
-        client("DEL", "q:stream")
-        self.says("meridian topology plan next.yaml", 0, "to jobs: 1 key, about")
+        self.says("meridian topology plan next.yaml", 0, "to jobs: 2 keys, about")
 
     def test_a_move_that_waits_is_shown_and_keeps_copies_from_starting(self) -> None:
         self.system(topology(APP, sessions("sess:"), regions=2))

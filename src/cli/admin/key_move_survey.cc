@@ -140,15 +140,15 @@ class MovingKeysReader {
       ++keys->count;
       keys->sample.emplace(HashOf(key.text), key.text);
       if (keys->sample.size() > kKeysMeasuredMax) keys->sample.erase(std::prev(keys->sample.end()));
-      if (IsInHome(keys->route.from)) questions.push_back({"TYPE", key.text});
+      if (IsInHome(keys->route.from) && !IsInHome(keys->route.to))
+        questions.push_back({"TYPE", key.text});
     }
     const Result<Replies> types = Ask(questions);
     if (!types) return types.failure();
     for (std::size_t i = 0; i < questions.size(); ++i) {
       const Bytes& type = (*types)[i].text;
-      MovingKeys& keys = *RouteOf(questions[i][1]);
-      if (type != "stream" && (type != "list" || IsInHome(keys.route.to))) continue;
-      ImmovableKeys& found = keys.immovable[type];
+      if (type != "stream" && type != "list") continue;
+      ImmovableKeys& found = RouteOf(questions[i][1])->immovable[type];
       if (++found.count <= kImmovableKeysNamed)
         found.names += (found.count == 1 ? "" : ", ") + QuotedKey(questions[i][1]);
     }
@@ -189,7 +189,7 @@ void AddMovingKeys(const topology::Topology& next, const MovingKeys& keys,
   for (const auto& [type, found] : keys.immovable) {
     std::string text = route + ", but has " + FormatCount(found.count) + ' ';
     text += type + (found.count == 1 ? "" : "s");
-    text += type == "list" ? ", which only a home can hold: " : ", which cannot move: ";
+    text += ", which only a home can hold: ";
     text += found.names + (found.count > kImmovableKeysNamed ? " and others" : "");
     plan.refusals.push_back(std::move(text));
   }

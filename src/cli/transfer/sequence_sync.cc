@@ -1,13 +1,14 @@
 #include "cli/transfer/sequence_sync.h"
 
 #include <algorithm>
+#include <deque>
 #include <memory>
 #include <utility>
 
 #include "base/cluster_slot.h"
 #include "base/hash.h"
-#include "cli/transfer/list_reading.h"
-#include "cli/transfer/stream_reading.h"
+#include "resp/list_reading.h"
+#include "resp/stream_reading.h"
 
 namespace meridian::cli {
 namespace {
@@ -15,6 +16,38 @@ namespace {
 // A home replies with at most 16 MiB, and the next elements may be larger than the last ones.
 constexpr std::size_t kSequencePageBytesMax = std::size_t{2} << 20;
 constexpr const char* kTemporaryKeySeconds = "86400";
+
+// These are what the readings of one pass share.
+struct SequenceRounds {
+  SyncRound& side;
+  SyncRound& copy_side;
+  const TransferClock& clock;
+  std::size_t page_bytes = 0;  // This grows as readings end.
+};
+
+struct SequenceOfJob final : resp::ReadingRounds {
+  SequenceOfJob(SequenceRounds& shared, SyncJob& own) : rounds(shared), job(own) {}
+
+  void Read(CommandWords words, Take take) override {
+    rounds.side.Add(job, std::move(words), std::move(take));
+  }
+  void ReadPage(CommandWords words, std::size_t& count, std::size_t bytes, Take take) override {
+    rounds.side.AddPage(job, std::move(words), count, std::move(take));
+    rounds.side.Expect(bytes);
+  }
+  void Write(CommandWords words, ByteView error_of_repeat, Take take) override {
+    rounds.copy_side.AddForgiving(
+        job, std::move(words), std::move(take), [error_of_repeat](const Bytes& error) {
+          return !error_of_repeat.empty() && error.find(error_of_repeat) != Bytes::npos;
+        });
+  }
+  std::size_t PageBytes() const override { return rounds.page_bytes; }
+  Instant Now() const override { return rounds.clock().monotonic; }
+
+  SequenceRounds& rounds;
+  SyncJob& job;
+  std::unique_ptr<resp::SequenceReading> reading;
+};
 
 }  // namespace
 
@@ -38,35 +71,33 @@ Bytes SequenceSync::TemporaryNameOf(const Bytes& key) const {
 
 Result<std::vector<SequenceSync::Seen>> SequenceSync::Read(SyncRound& side, const Jobs& jobs,
                                                            Pass pass) {
-  std::size_t page_bytes = 0;
-  std::vector<std::unique_ptr<SequenceReading>> readings;
+  SequenceRounds rounds{side, target_, clock_};
+  std::deque<SequenceOfJob> sequences;
   for (SyncJob* const job : jobs) {
-    ReadingTerms terms{job, pass == Pass::kOfCopy ? TemporaryNameOf(job->key) : job->key, &side,
-                       &page_bytes, pass == Pass::kOutline};
-    if (pass == Pass::kCopying) {
-      terms.copy_side = &target_;
-      terms.copy_key = TemporaryNameOf(job->key);
-    }
-    readings.push_back(job->from.type == "list" ? BeginListReading(std::move(terms))
-                                                : BeginStreamReading(std::move(terms), clock_));
+    resp::ReadingTerms terms{.key = pass == Pass::kOfCopy ? TemporaryNameOf(job->key) : job->key,
+                             .skips_elements = pass == Pass::kOutline};
+    if (pass == Pass::kCopying) terms.copy_key = TemporaryNameOf(job->key);
+    const auto begin = job->from.type == "list" ? resp::BeginListReading : resp::BeginStreamReading;
+    SequenceOfJob& sequence = sequences.emplace_back(rounds, *job);
+    sequence.reading = begin(sequence, std::move(terms));
   }
   while (true) {
-    std::vector<const ReadingTerms*> busy;
-    for (const auto& reading : readings) {
-      if (reading->terms().job->is_open && reading->Step()) busy.push_back(&reading->terms());
+    Jobs busy;
+    for (const SequenceOfJob& one : sequences) {
+      if (one.job.is_open && one.reading->Step()) busy.push_back(&one.job);
     }
     if (busy.empty()) break;
-    page_bytes = std::min(kSyncBytesAtOnce / busy.size(), kSequencePageBytesMax);
+    rounds.page_bytes = std::min(kSyncBytesAtOnce / busy.size(), kSequencePageBytesMax);
     if (const Result<Done> read = side.Read(); !read) return read.failure();
     if (pass != Pass::kCopying) continue;
-    for (const ReadingTerms* const terms : busy)
-      target_.Add(*terms->job, {"EXPIRE", terms->copy_key, kTemporaryKeySeconds});
+    for (SyncJob* const job : busy)
+      target_.Add(*job, {"EXPIRE", TemporaryNameOf(job->key), kTemporaryKeySeconds});
     if (const Result<Done> written = target_.WriteInOrder(); !written) return written.failure();
   }
   std::vector<Seen> seen;
-  seen.reserve(readings.size());
-  for (const auto& reading : readings)
-    seen.push_back({reading->fingerprint(), reading->was_atomic()});
+  seen.reserve(sequences.size());
+  for (const SequenceOfJob& one : sequences)
+    seen.push_back({one.reading->fingerprint(), one.reading->was_atomic()});
   return seen;
 }
 
@@ -87,7 +118,7 @@ Result<std::vector<std::string>> SequenceSync::Compare(const Jobs& jobs, bool sk
 Result<Done> SequenceSync::Confirm(SyncRound& side, const Jobs& jobs, const std::vector<Seen>& seen,
                                    Pass pass) {
   Jobs doubted;
-  std::vector<SequenceFingerprint> expected;
+  std::vector<resp::SequenceFingerprint> expected;
   for (std::size_t i = 0; i < jobs.size(); ++i) {
     if (pass != Pass::kOfCopy && seen[i].was_atomic) continue;
     doubted.push_back(jobs[i]);

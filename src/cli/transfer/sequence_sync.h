@@ -10,7 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/transfer/sequence_reading.h"
+#include "cli/transfer/sync_round.h"
+#include "resp/sequence_reading.h"
 
 namespace meridian::cli {
 
@@ -30,7 +31,7 @@ class SequenceSync {
  private:
   enum class Pass : std::uint8_t { kOutline, kWhole, kCopying, kOfCopy };
   struct Seen {
-    SequenceFingerprint fingerprint;
+    resp::SequenceFingerprint fingerprint;
     bool was_atomic = false;
   };
 

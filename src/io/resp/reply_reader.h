@@ -2,30 +2,19 @@
 
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "resp/parsed_reply.h"
 
 struct redisReader;  // NOLINT(readability-identifier-naming): hiredis names it.
 
 namespace meridian::io::redis {
 
-using CommandWords = std::vector<Bytes>;
-
-struct ParsedReply {
-  enum class Kind : std::uint8_t { kNull, kText, kNumber, kList, kError };
-
-  bool IsError() const { return kind == Kind::kError; }
-
-  Kind kind = Kind::kNull;
-  Bytes text{};  // This is also the message of an error.
-  std::int64_t number = 0;
-  std::vector<ParsedReply> list{};
-};
+using resp::CommandWords;
+using resp::ParsedReply;
 
 class ReplyReader {
  public:

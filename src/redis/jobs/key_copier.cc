@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <deque>
 #include <functional>
+#include <iterator>
+#include <list>
 #include <span>
 #include <utility>
 
 #include "base/check.h"
 #include "redis/conversation.h"
-#include "redis/parsed_reply.h"
+#include "redis/jobs/copied_sequence.h"
+#include "redis/reply_view.h"
 #include "redis/scan_places.h"
 
 namespace meridian::redis {
@@ -17,11 +20,12 @@ namespace {
 constexpr std::size_t kSmallStringBytes = 8192;
 constexpr std::size_t kEntriesOfACopiedPage = 256;
 constexpr std::size_t kBytesOfACopiedRound = std::size_t{8} << 20;
+constexpr std::size_t kBytesOfASequencePage = std::size_t{2} << 20;
 constexpr std::size_t kKeysOfARoundMax = 512;
 constexpr std::size_t kKeysOfAFirstRound = 32;
 
-using CommandWords = std::vector<Bytes>;
-using ParsedReplies = std::span<const ParsedReply>;
+using resp::CommandWords;
+using ReplyViews = std::span<const ReplyView>;
 
 // A key that takes further rounds.
 struct PagedKey {
@@ -29,10 +33,8 @@ struct PagedKey {
 
   CommandWords NextRead() const {
     if (IsOf("string")) return {"get", key};
-    const Bytes from = std::to_string(cursor);
-    if (IsOf("list")) return {"lrange", key, from, std::to_string(cursor + count - 1)};
     const char* const scan = IsOf("hash") ? "hscan" : IsOf("set") ? "sscan" : "zscan";
-    return {scan, key, from, "count", std::to_string(count)};
+    return {scan, key, std::to_string(cursor), "count", std::to_string(count)};
   }
 
   Bytes key;
@@ -72,11 +74,11 @@ class ConversingCopier final : public api::KeyCopier {
 
   void List(Moment now, std::size_t space, std::uint64_t cursor) override {
     Begin(now, space, space);
-    Send(space, {{"scan", std::to_string(cursor), "count", "1000"}}, [this](ParsedReplies replies) {
-      const std::vector<ParsedReply>& page = replies[0].elements;
+    Send(space, {{"scan", std::to_string(cursor), "count", "1000"}}, [this](ReplyViews replies) {
+      const std::vector<ReplyView>& page = replies[0].elements;
       if (page.size() != 2) return Fail(replies[0].text, {});
       result_.cursor = static_cast<std::uint64_t>(page[0].Integer());
-      for (const ParsedReply& key : page[1].elements) result_.keys.emplace_back(key.text);
+      for (const ReplyView& key : page[1].elements) result_.keys.emplace_back(key.text);
       GoOn();
     });
     Pump();
@@ -92,7 +94,7 @@ class ConversingCopier final : public api::KeyCopier {
       reads.push_back({"type", key});
     }
     Send(from, reads,
-         [this, keys = std::move(keys)](ParsedReplies replies) { OnKeys(keys, replies); });
+         [this, keys = std::move(keys)](ReplyViews replies) { OnKeys(keys, replies); });
     Pump();
   }
 
@@ -131,7 +133,7 @@ class ConversingCopier final : public api::KeyCopier {
   Instant NextDeadline() const override { return conversation_.NextDeadline(); }
 
  private:
-  using Then = std::function<void(ParsedReplies)>;
+  using Then = std::function<void(ReplyViews)>;
 
   void Begin(Moment now, std::size_t from, std::size_t to) {
     MERIDIAN_CHECK(!then_ && !outcome_);
@@ -140,6 +142,7 @@ class ConversingCopier final : public api::KeyCopier {
     to_ = to;
     result_ = {};
     paged_.clear();
+    sequences_.clear();
   }
 
   void Send(std::size_t space, const std::vector<CommandWords>& commands, Then then) {
@@ -162,7 +165,7 @@ class ConversingCopier final : public api::KeyCopier {
       received_ += more;
       ++rounds_;
       ByteView rest = ByteView(received_).substr(counted_);
-      while (ParsedReply::Take(rest)) --awaited_;
+      while (ReplyView::Take(rest)) --awaited_;
       counted_ = received_.size() - rest.size();
       awaited_ == 0 ? Deliver() : conversation_.Receive(now_, {});
     }
@@ -171,11 +174,11 @@ class ConversingCopier final : public api::KeyCopier {
   void Deliver() {
     const Bytes bytes = std::exchange(received_, {});
     counted_ = 0;
-    std::vector<ParsedReply> replies;
+    std::vector<ReplyView> replies;
     ByteView rest = bytes;
-    while (std::optional<ParsedReply> reply = ParsedReply::Take(rest))
+    while (std::optional<ReplyView> reply = ReplyView::Take(rest))
       replies.push_back(*std::move(reply));
-    std::exchange(then_, nullptr)(ParsedReplies(replies).subspan(1));
+    std::exchange(then_, nullptr)(ReplyViews(replies).subspan(1));
   }
 
   void Fail(ByteView why, const Bytes& key) {
@@ -183,24 +186,25 @@ class ConversingCopier final : public api::KeyCopier {
     if (!key.empty()) outcome_->keys = {key};
   }
 
-  static bool IsWrongType(const ParsedReply& reply) { return reply.raw.starts_with("-WRONGTYPE"); }
+  static bool IsWrongType(const ReplyView& reply) { return reply.raw.starts_with("-WRONGTYPE"); }
 
-  void OnKeys(const std::vector<Bytes>& keys, ParsedReplies replies) {
+  void OnKeys(const std::vector<Bytes>& keys, ReplyViews replies) {
     std::vector<CommandWords> writes;
     for (const Bytes& key : keys) {
-      const ParsedReply& value = replies[0];
-      const ParsedReply& deadline = replies[1];
-      const ParsedReply& type = replies[2];
-      for (const ParsedReply& reply : replies.first(3)) {
+      const ReplyView& value = replies[0];
+      const ReplyView& deadline = replies[1];
+      const ReplyView& type = replies[2];
+      for (const ReplyView& reply : replies.first(3)) {
         if (reply.IsError() && !IsWrongType(reply)) return Fail(reply.text, key);
       }
       replies = replies.subspan(3);
-      if (type.text == "stream") return Fail("a stream cannot move", key);
       if (type.text == "none") {
         writes.push_back({"del", key});
       } else if (type.text == "string" && !value.IsError() &&
                  value.text.size() < kSmallStringBytes) {
         writes.push_back(SetCommandFor(key, value.text, deadline.Integer()));
+      } else if (type.text == "list" || type.text == "stream") {
+        sequences_.emplace_back(key, type.text, deadline.Integer(), now_, page_bytes_);
       } else {
         paged_.push_back({key, Bytes(type.text), deadline.Integer()});
       }
@@ -208,14 +212,18 @@ class ConversingCopier final : public api::KeyCopier {
     Write(writes);
   }
 
+  void CountBytes(const CommandWords& words) {
+    for (const Bytes& word : std::span(words).subspan(1)) result_.bytes += word.size();
+  }
+
   // EXISTS finds out whether a cache has evicted the first part of a key.
   void Write(const std::vector<CommandWords>& writes) {
     std::vector<std::pair<Bytes, bool>> keys;
     for (const CommandWords& words : writes) {
       keys.emplace_back(words[1], words[0] == "exists");
-      for (const Bytes& word : std::span(words).subspan(1)) result_.bytes += word.size();
+      CountBytes(words);
     }
-    Send(to_, writes, [this, keys = std::move(keys)](ParsedReplies replies) {
+    Send(to_, writes, [this, keys = std::move(keys)](ReplyViews replies) {
       for (std::size_t i = 0; i < keys.size(); ++i) {
         if (replies[i].IsError()) return Fail(replies[i].text, keys[i].first);
         if (keys[i].second && replies[i].Integer() == 0)
@@ -226,22 +234,19 @@ class ConversingCopier final : public api::KeyCopier {
   }
 
   void GoOn() {
-    if (paged_.empty()) {
-      outcome_ = std::move(result_);
-      return;
-    }
+    if (paged_.empty()) return ReadSequences();
     std::vector<CommandWords> reads;
     for (const PagedKey& key : paged_) {
       if (reads.size() < width_) reads.push_back(key.NextRead());
     }
-    Send(from_, reads, [this](ParsedReplies replies) { OnPages(replies); });
+    Send(from_, reads, [this](ReplyViews replies) { OnPages(replies); });
   }
 
   // A key that has changed its type is copied again anyway.
-  void OnPages(ParsedReplies replies) {
+  void OnPages(ReplyViews replies) {
     std::vector<PagedKey> read;
     std::size_t bytes = 1;
-    for (const ParsedReply& reply : replies) {
+    for (const ReplyView& reply : replies) {
       PagedKey key = std::move(paged_.front());
       paged_.pop_front();
       bytes += reply.raw.size();
@@ -254,24 +259,25 @@ class ConversingCopier final : public api::KeyCopier {
         TakePage(reply, read.emplace_back(std::move(key)));
       }
     }
-    width_ =
-        std::clamp<std::size_t>(kBytesOfACopiedRound * replies.size() / bytes, 1, kKeysOfARoundMax);
+    SizeNextRound(replies.size(), bytes);
     ReadFieldDeadlines(std::move(read));
   }
 
-  static void TakePage(const ParsedReply& reply, PagedKey& key) {
+  void SizeNextRound(std::size_t keys, std::size_t bytes) {
+    width_ = std::clamp<std::size_t>(kBytesOfACopiedRound * keys / bytes, 1, kKeysOfARoundMax);
+  }
+
+  static void TakePage(const ReplyView& reply, PagedKey& key) {
     key.entries.clear();
     key.is_last = true;
     if (key.IsOf("string")) {
       if (!reply.IsNull()) key.entries.emplace_back(reply.text);
       return;
     }
-    const bool is_list = key.IsOf("list");
-    for (const ParsedReply& entry : is_list ? reply.elements : reply.elements.at(1).elements)
+    for (const ReplyView& entry : reply.elements.at(1).elements)
       key.entries.emplace_back(entry.text);
-    key.cursor = is_list ? key.cursor + key.entries.size()
-                         : static_cast<std::uint64_t>(reply.elements[0].Integer());
-    key.is_last = is_list ? key.entries.size() < key.count : key.cursor == 0;
+    key.cursor = static_cast<std::uint64_t>(reply.elements[0].Integer());
+    key.is_last = key.cursor == 0;
   }
 
   static bool HasFields(const PagedKey& key) { return key.IsOf("hash") && !key.entries.empty(); }
@@ -284,10 +290,10 @@ class ConversingCopier final : public api::KeyCopier {
           CommandWords{"hpexpiretime", key.key, "fields", std::to_string(key.entries.size() / 2)});
       for (std::size_t i = 0; i < key.entries.size(); i += 2) words.push_back(key.entries[i]);
     }
-    Send(from_, reads, [this, keys = std::move(keys)](ParsedReplies replies) mutable {
+    Send(from_, reads, [this, keys = std::move(keys)](ReplyViews replies) mutable {
       std::vector<CommandWords> writes;
       for (PagedKey& key : keys) {
-        const ParsedReply* const deadlines = HasFields(key) ? replies.data() : nullptr;
+        const ReplyView* const deadlines = HasFields(key) ? replies.data() : nullptr;
         if (deadlines != nullptr) replies = replies.subspan(1);
         if (deadlines != nullptr && deadlines->IsError() && !IsWrongType(*deadlines))
           return Fail(deadlines->text, key.key);
@@ -299,7 +305,7 @@ class ConversingCopier final : public api::KeyCopier {
   }
 
   // A field that has no deadline says -1, and one that has expired since its page -2.
-  static void AddWrites(PagedKey& key, const ParsedReply* deadlines,
+  static void AddWrites(PagedKey& key, const ReplyView* deadlines,
                         std::vector<CommandWords>& writes) {
     if (key.IsOf("string") && !key.entries.empty())
       return writes.push_back(SetCommandFor(key.key, key.entries[0], key.deadline_ms));
@@ -309,10 +315,7 @@ class ConversingCopier final : public api::KeyCopier {
       for (std::size_t i = 0; i < key.entries.size(); i += 2)
         key.entries[i].swap(key.entries[i + 1]);
     }
-    const char* const add = key.IsOf("hash")   ? "hset"
-                            : key.IsOf("set")  ? "sadd"
-                            : key.IsOf("zset") ? "zadd"
-                                               : "rpush";
+    const char* const add = key.IsOf("hash") ? "hset" : key.IsOf("set") ? "sadd" : "zadd";
     if (!key.entries.empty()) {
       CommandWords& words = writes.emplace_back(CommandWords{add, key.key});
       words.insert(words.end(), key.entries.begin(), key.entries.end());
@@ -329,6 +332,48 @@ class ConversingCopier final : public api::KeyCopier {
       writes.push_back({"pexpireat", key.key, std::to_string(key.deadline_ms)});
   }
 
+  void ReadSequences() {
+    std::vector<CopiedSequence*> busy;
+    std::vector<CommandWords> reads;
+    for (auto next = sequences_.begin(); next != sequences_.end() && busy.size() < width_;) {
+      if (!next->Step()) {
+        next = sequences_.erase(next);
+        continue;
+      }
+      std::ranges::move(next->TakeReads(), std::back_inserter(reads));
+      busy.push_back(&*next++);
+    }
+    if (busy.empty()) {
+      outcome_ = std::move(result_);
+      return;
+    }
+    page_bytes_ = std::min(kBytesOfACopiedRound / busy.size(), kBytesOfASequencePage);
+    Send(from_, reads, [this, busy](ReplyViews replies) { WriteSequences(busy, replies); });
+  }
+
+  void WriteSequences(const std::vector<CopiedSequence*>& busy, ReplyViews replies) {
+    std::vector<CommandWords> writes;
+    std::vector<CopiedSequence*> writers;
+    std::size_t bytes = 1;
+    const auto pages = std::ranges::count_if(busy, &CopiedSequence::awaits_page);
+    for (CopiedSequence* const sequence : busy) {
+      for (; sequence->unanswered() != 0; replies = replies.subspan(1)) {
+        if (!sequence->OnRead(replies[0])) return Fail(replies[0].text, sequence->key());
+        bytes += replies[0].raw.size();
+      }
+      std::ranges::move(sequence->TakeWrites(), std::back_inserter(writes));
+      writers.resize(writes.size(), sequence);
+    }
+    if (pages != 0) SizeNextRound(static_cast<std::size_t>(pages), bytes);
+    for (const CommandWords& words : writes) CountBytes(words);
+    Send(to_, writes, [this, writers = std::move(writers)](ReplyViews written) {
+      for (std::size_t i = 0; i < writers.size(); ++i) {
+        if (!writers[i]->OnWritten(written[i])) return Fail(written[i].text, writers[i]->key());
+      }
+      ReadSequences();
+    });
+  }
+
   ScanPlaces places_;
   Surroundings around_;
   Conversation conversation_;
@@ -341,6 +386,8 @@ class ConversingCopier final : public api::KeyCopier {
   std::size_t from_ = 0;
   std::size_t to_ = 0;
   std::deque<PagedKey> paged_;
+  std::list<CopiedSequence> sequences_;
+  std::size_t page_bytes_ = 0;
   std::size_t width_ = kKeysOfAFirstRound;
   Outcome result_;
   std::optional<Outcome> outcome_;

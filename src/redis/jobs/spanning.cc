@@ -8,8 +8,8 @@
 #include "redis/command_table.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/jobs/scans.h"
-#include "redis/parsed_reply.h"
 #include "redis/program.h"
+#include "redis/reply_view.h"
 #include "redis/routing.h"
 #include "redis/text.h"
 
@@ -22,16 +22,16 @@ class PartReply {
   explicit PartReply(Call& call) : bytes_(call.reply.Take()) {
     call.reply = Reply(call.reply.resp());
     ByteView rest = bytes_;
-    parsed_ = ParsedReply::Take(rest).value_or(ParsedReply{});
+    parsed_ = ReplyView::Take(rest).value_or(ReplyView{});
   }
   PartReply(const PartReply&) = delete;
   PartReply& operator=(const PartReply&) = delete;
 
-  const ParsedReply* operator->() const { return &parsed_; }
+  const ReplyView* operator->() const { return &parsed_; }
 
  private:
   Bytes bytes_;
-  ParsedReply parsed_;
+  ReplyView parsed_;
 };
 
 bool HasFailedPart(const Call& call) {
@@ -174,7 +174,7 @@ class AllKeysInNamespaces : public std::enable_shared_from_this<AllKeysInNamespa
     const bool is_count = reply->raw.starts_with(':');
     const bool is_list = reply->raw.starts_with('*');
     if (is_count || is_list) count_ += reply->Integer();
-    for (const ParsedReply& key : reply->elements) keys_ += key.raw;
+    for (const ReplyView& key : reply->elements) keys_ += key.raw;
     if (!places_.empty() && (is_count || is_list || reply->IsNull())) return RunNext(call);
     if (is_list) call.reply.Array(static_cast<std::size_t>(count_));
     is_count ? call.reply.Integer(count_) : call.reply.Append(is_list ? keys_ : reply->raw);

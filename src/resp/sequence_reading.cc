@@ -1,9 +1,9 @@
-#include "cli/transfer/sequence_reading.h"
+#include "resp/sequence_reading.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace meridian::cli {
+namespace meridian::resp {
 
 std::string DifferenceOf(const SequenceFingerprint& one, const SequenceFingerprint& other) {
   if (one.length != other.length) return "its length differs";
@@ -15,24 +15,16 @@ std::string DifferenceOf(const SequenceFingerprint& one, const SequenceFingerpri
   return {};
 }
 
-void SequenceReading::AskPage(CommandWords words, SyncRound::Take take) {
-  terms_.side->AddPage(*terms_.job, std::move(words), page_count_, std::move(take));
-  terms_.side->Expect(page_count_ * element_bytes_);
+void SequenceReading::AskPage(CommandWords words, ReadingRounds::Take take) {
+  rounds_.ReadPage(std::move(words), page_count_, page_count_ * element_bytes_, std::move(take));
 }
 
 void SequenceReading::SizeNextPage(std::size_t largest_bytes) {
   static constexpr std::size_t kBytesBesideAnElement = 200;
   static constexpr std::size_t kElementsOfAPageMax = 10'000;
   element_bytes_ = largest_bytes + kBytesBesideAnElement;
-  page_count_ = std::clamp<std::size_t>(*terms_.page_bytes / element_bytes_, 1,
+  page_count_ = std::clamp<std::size_t>(rounds_.PageBytes() / element_bytes_, 1,
                                         std::min(8 * page_count_, kElementsOfAPageMax));
 }
 
-void SequenceReading::Write(CommandWords words, ByteView error_of_repeat) {
-  terms_.copy_side->AddForgiving(
-      *terms_.job, std::move(words), nullptr, [error_of_repeat](const Bytes& error) {
-        return !error_of_repeat.empty() && error.find(error_of_repeat) != Bytes::npos;
-      });
-}
-
-}  // namespace meridian::cli
+}  // namespace meridian::resp

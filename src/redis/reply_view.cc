@@ -1,4 +1,4 @@
-#include "redis/parsed_reply.h"
+#include "redis/reply_view.h"
 
 #include <utility>
 
@@ -6,10 +6,10 @@
 
 namespace meridian::redis {
 
-std::optional<ParsedReply> ParsedReply::Take(ByteView& bytes) {
+std::optional<ReplyView> ReplyView::Take(ByteView& bytes) {
   const std::size_t line_end = bytes.find("\r\n");
   if (line_end == ByteView::npos || line_end == 0) return std::nullopt;
-  ParsedReply reply{.text = bytes.substr(1, line_end - 1)};
+  ReplyView reply{.text = bytes.substr(1, line_end - 1)};
   ByteView rest = bytes.substr(line_end + 2);
   const std::int64_t count = bytes[0] == '$' || bytes[0] == '*' ? reply.Integer() : -1;
   if (bytes[0] == '$' && count >= 0) {
@@ -19,7 +19,7 @@ std::optional<ParsedReply> ParsedReply::Take(ByteView& bytes) {
     rest.remove_prefix(size + 2);
   }
   for (std::int64_t left = bytes[0] == '*' ? count : 0; left > 0; --left) {
-    std::optional<ParsedReply> element = Take(rest);
+    std::optional<ReplyView> element = Take(rest);
     if (!element) return std::nullopt;
     reply.elements.push_back(*std::move(element));
   }
@@ -28,7 +28,7 @@ std::optional<ParsedReply> ParsedReply::Take(ByteView& bytes) {
   return reply;
 }
 
-std::int64_t ParsedReply::Integer() const {
+std::int64_t ReplyView::Integer() const {
   return IntegerIn(text).value_or(0);
 }
 

@@ -13,11 +13,10 @@
 
 #include <memory>
 
-#include "cli/transfer/sequence_reading.h"
+#include "resp/sequence_reading.h"
 
-namespace meridian::cli {
+namespace meridian::resp {
 
-// The clock must outlive the reading.
-std::unique_ptr<SequenceReading> BeginStreamReading(ReadingTerms terms, const TransferClock& clock);
+std::unique_ptr<SequenceReading> BeginStreamReading(ReadingRounds& rounds, ReadingTerms terms);
 
-}  // namespace meridian::cli
+}  // namespace meridian::resp

@@ -1,12 +1,15 @@
-#include "cli/transfer/list_reading.h"
+#include "resp/list_reading.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "base/hash.h"
 
-namespace meridian::cli {
+namespace meridian::resp {
 namespace {
+
+constexpr std::size_t kBytesOfAPush = std::size_t{512} << 10;
+constexpr std::size_t kWordsOfAPush = 500;
 
 class ListReading final : public SequenceReading {
  public:
@@ -15,7 +18,7 @@ class ListReading final : public SequenceReading {
   bool Step() override {
     if (has_ended_) return false;
     if (pages_ == 0) {
-      terms_.side->Add(*terms_.job, {"LLEN", terms_.key}, [this](ParsedReply& reply) {
+      rounds_.Read({"LLEN", terms_.key}, [this](ParsedReply& reply) {
         first_length_ = static_cast<std::uint64_t>(reply.number);
         if (terms_.skips_elements) fingerprint_.length = first_length_;
       });
@@ -48,13 +51,12 @@ class ListReading final : public SequenceReading {
 
   // Cutting the copy back first lets the round run twice.
   void Push(std::uint64_t held, std::vector<ParsedReply>& elements) {
-    Write(held == 0 ? CommandWords{"DEL", terms_.copy_key}
-                    : CommandWords{"LTRIM", terms_.copy_key, "0", std::to_string(held - 1)});
+    Write(held == 0 ? CommandWords{"DEL", copy_key()}
+                    : CommandWords{"LTRIM", copy_key(), "0", std::to_string(held - 1)});
     for (auto next = elements.begin(); next != elements.end();) {
-      CommandWords push = {"RPUSH", terms_.copy_key};
+      CommandWords push = {"RPUSH", copy_key()};
       for (std::size_t bytes = 0;
-           next != elements.end() && bytes < kSyncCommandBytes && push.size() < kSyncEntriesMax;
-           ++next) {
+           next != elements.end() && bytes < kBytesOfAPush && push.size() < kWordsOfAPush; ++next) {
         bytes += next->text.size();
         push.push_back(std::move(next->text));
       }
@@ -69,8 +71,8 @@ class ListReading final : public SequenceReading {
 
 }  // namespace
 
-std::unique_ptr<SequenceReading> BeginListReading(ReadingTerms terms) {
-  return std::make_unique<ListReading>(std::move(terms));
+std::unique_ptr<SequenceReading> BeginListReading(ReadingRounds& rounds, ReadingTerms terms) {
+  return std::make_unique<ListReading>(rounds, std::move(terms));
 }
 
-}  // namespace meridian::cli
+}  // namespace meridian::resp

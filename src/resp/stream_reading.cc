@@ -1,4 +1,4 @@
-#include "cli/transfer/stream_reading.h"
+#include "resp/stream_reading.h"
 
 #include <algorithm>
 #include <charconv>
@@ -8,7 +8,7 @@
 
 #include "base/hash.h"
 
-namespace meridian::cli {
+namespace meridian::resp {
 namespace {
 
 constexpr std::size_t kPendingOfAPage = 1000;
@@ -67,8 +67,7 @@ std::optional<std::int64_t> NumberOfXinfo(const ParsedReply& fields, ByteView na
 
 class StreamReading final : public SequenceReading {
  public:
-  StreamReading(ReadingTerms terms, const TransferClock& clock)
-      : SequenceReading(std::move(terms)), clock_(clock) {}
+  using SequenceReading::SequenceReading;
 
   // A stage that has nothing to ask passes on to the next within the same round.
   bool Step() override {
@@ -82,12 +81,8 @@ class StreamReading final : public SequenceReading {
   }
 
  private:
-  void Ask(CommandWords words, SyncRound::Take take) {
-    terms_.side->Add(*terms_.job, std::move(words), std::move(take));
-  }
-
   bool AskGroups() {
-    Ask({"XINFO", "GROUPS", terms_.key}, [this](ParsedReply& reply) {
+    rounds_.Read({"XINFO", "GROUPS", terms_.key}, [this](ParsedReply& reply) {
       for (const ParsedReply& group : reply.list) {
         groups_[FieldOfXinfo(group, "name").text] = {
             FieldOfXinfo(group, "last-delivered-id").text,
@@ -101,13 +96,12 @@ class StreamReading final : public SequenceReading {
 
   // Only a group can create a stream that has never had an entry.
   void CreateCopy() {
-    Write({"DEL", terms_.copy_key});
-    Write({"XGROUP", "CREATE", terms_.copy_key, "first", "0", "MKSTREAM"});
-    Write({"XGROUP", "DESTROY", terms_.copy_key, "first"});
-    terms_.copy_side->Add(*terms_.job, {"XINFO", "STREAM", terms_.copy_key},
-                          [this](ParsedReply& reply) {
-                            copy_has_counters_ = NumberOfXinfo(reply, "entries-added").has_value();
-                          });
+    Write({"DEL", copy_key()});
+    Write({"XGROUP", "CREATE", copy_key(), "first", "0", "MKSTREAM"});
+    Write({"XGROUP", "DESTROY", copy_key(), "first"});
+    rounds_.Write({"XINFO", "STREAM", copy_key()}, {}, [this](ParsedReply& reply) {
+      copy_has_counters_ = NumberOfXinfo(reply, "entries-added").has_value();
+    });
   }
 
   bool AskPending() {
@@ -117,14 +111,14 @@ class StreamReading final : public SequenceReading {
       if (!group.unread) continue;
       has_asked = true;
       if (group.pending.empty()) {
-        Ask({"XINFO", "CONSUMERS", terms_.key, named.first}, [&group](ParsedReply& reply) {
+        rounds_.Read({"XINFO", "CONSUMERS", terms_.key, named.first}, [&group](ParsedReply& reply) {
           for (const ParsedReply& one : reply.list)
             group.consumers.insert(FieldOfXinfo(one, "name").text);
         });
       }
-      Ask({"XPENDING", terms_.key, named.first, group.unread->Text(), "+",
-           std::to_string(kPendingOfAPage)},
-          [this, &group](ParsedReply& reply) { TakePending(group, reply.list); });
+      rounds_.Read({"XPENDING", terms_.key, named.first, group.unread->Text(), "+",
+                    std::to_string(kPendingOfAPage)},
+                   [this, &group](ParsedReply& reply) { TakePending(group, reply.list); });
     }
     return has_asked;
   }
@@ -132,7 +126,7 @@ class StreamReading final : public SequenceReading {
   // Each row has an ID, a consumer, the idle time and the number of deliveries.
   void TakePending(GroupOfStream& group, std::vector<ParsedReply>& rows) {
     static constexpr std::int64_t kIdleMsMax = std::int64_t{1} << 42;
-    const Instant now = clock_().monotonic;
+    const Instant now = rounds_.Now();
     for (ParsedReply& row : rows) {
       row.list.resize(4);
       const std::chrono::milliseconds idle(std::min(row.list[2].number, kIdleMsMax));
@@ -145,7 +139,7 @@ class StreamReading final : public SequenceReading {
   }
 
   bool AskHeader() {
-    Ask({"XINFO", "STREAM", terms_.key}, [this](ParsedReply& reply) {
+    rounds_.Read({"XINFO", "STREAM", terms_.key}, [this](ParsedReply& reply) {
       last_id_ = StreamEntryId::In(FieldOfXinfo(reply, "last-generated-id").text);
       max_deleted_ = StreamEntryId::In(FieldOfXinfo(reply, "max-deleted-entry-id").text);
       entries_added_ = NumberOfXinfo(reply, "entries-added");
@@ -174,7 +168,7 @@ class StreamReading final : public SequenceReading {
       const StreamEntryId id = StreamEntryId::In(entry.list[0].text);
       while (!unmet_.empty() && *unmet_.begin() < id) AddPlaceholder();
       unmet_.erase(id);
-      CommandWords add = {"XADD", terms_.copy_key, id.Text()};
+      CommandWords add = {"XADD", copy_key(), id.Text()};
       std::uint64_t& hash = fingerprint_.elements;
       hash = HashOf(add.back() + ' ' + std::to_string(entry.list[1].list.size()), hash);
       std::size_t bytes = 0;
@@ -200,7 +194,7 @@ class StreamReading final : public SequenceReading {
       deleted_.push_back(id);
       max_deleted_ = std::max(max_deleted_, id);
     }
-    if (copies()) Write({"XADD", terms_.copy_key, id.Text(), "", ""}, kAddedBefore);
+    if (copies()) Write({"XADD", copy_key(), id.Text(), "", ""}, kAddedBefore);
   }
 
   bool Finish() {
@@ -211,8 +205,8 @@ class StreamReading final : public SequenceReading {
     TakeFingerprint();
     if (!copies()) return false;
     for (const auto& [name, group] : groups_) CopyGroup(name, group);
-    for (const StreamEntryId& id : deleted_) Write({"XDEL", terms_.copy_key, id.Text()});
-    Write({"XTRIM", terms_.copy_key, "MAXLEN", std::to_string(fingerprint_.length)});
+    for (const StreamEntryId& id : deleted_) Write({"XDEL", copy_key(), id.Text()});
+    Write({"XTRIM", copy_key(), "MAXLEN", std::to_string(fingerprint_.length)});
     CopyCounters();
     ++stage_;
     return true;
@@ -237,33 +231,32 @@ class StreamReading final : public SequenceReading {
   }
 
   void CopyGroup(const Bytes& name, const GroupOfStream& group) {
-    Write({"XGROUP", "CREATE", terms_.copy_key, name, group.last_delivered}, "BUSYGROUP");
-    const Instant now = clock_().monotonic;
+    Write({"XGROUP", "CREATE", copy_key(), name, group.last_delivered}, "BUSYGROUP");
+    const Instant now = rounds_.Now();
     std::set<Bytes> idle = group.consumers;
     for (const PendingOfGroup& one : group.pending) {
       idle.erase(*one.consumer);
-      Write({"XCLAIM", terms_.copy_key, name, *one.consumer, "0", one.id.Text(), "IDLE",
+      Write({"XCLAIM", copy_key(), name, *one.consumer, "0", one.id.Text(), "IDLE",
              std::to_string(Milliseconds(now - one.delivered)), "RETRYCOUNT",
              std::to_string(one.deliveries), "FORCE", "JUSTID"});
     }
     for (const Bytes& consumer : idle)
-      Write({"XGROUP", "CREATECONSUMER", terms_.copy_key, name, consumer});
+      Write({"XGROUP", "CREATECONSUMER", copy_key(), name, consumer});
   }
 
   void CopyCounters() {
     if (!entries_added_ || !copy_has_counters_) {
-      if (last_id_ != StreamEntryId{}) Write({"XSETID", terms_.copy_key, last_id_.Text()});
+      if (last_id_ != StreamEntryId{}) Write({"XSETID", copy_key(), last_id_.Text()});
       return;
     }
-    Write({"XSETID", terms_.copy_key, last_id_.Text(), "ENTRIESADDED",
-           std::to_string(*entries_added_), "MAXDELETEDID", max_deleted_.Text()});
+    Write({"XSETID", copy_key(), last_id_.Text(), "ENTRIESADDED", std::to_string(*entries_added_),
+           "MAXDELETEDID", max_deleted_.Text()});
     for (const auto& [name, group] : groups_) {
-      Write({"XGROUP", "SETID", terms_.copy_key, name, group.last_delivered, "ENTRIESREAD",
+      Write({"XGROUP", "SETID", copy_key(), name, group.last_delivered, "ENTRIESREAD",
              std::to_string(group.entries_read)});
     }
   }
 
-  const TransferClock& clock_;
   std::size_t stage_ = 0;
   std::map<Bytes, GroupOfStream> groups_;
   std::set<StreamEntryId> unmet_;  // These are pending, and the reading has not come to them yet.
@@ -277,9 +270,8 @@ class StreamReading final : public SequenceReading {
 
 }  // namespace
 
-std::unique_ptr<SequenceReading> BeginStreamReading(ReadingTerms terms,
-                                                    const TransferClock& clock) {
-  return std::make_unique<StreamReading>(std::move(terms), clock);
+std::unique_ptr<SequenceReading> BeginStreamReading(ReadingRounds& rounds, ReadingTerms terms) {
+  return std::make_unique<StreamReading>(rounds, std::move(terms));
 }
 
-}  // namespace meridian::cli
+}  // namespace meridian::resp

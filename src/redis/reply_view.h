@@ -10,10 +10,10 @@
 
 namespace meridian::redis {
 
-struct ParsedReply {
+struct ReplyView {
   // Takes the first reply from the front. Returns nothing, and takes nothing, unless it is whole.
   // Of the types of RESP3 it knows only the null.
-  static std::optional<ParsedReply> Take(ByteView& bytes);
+  static std::optional<ReplyView> Take(ByteView& bytes);
 
   bool IsError() const { return raw.starts_with('-'); }
   bool IsNull() const { return raw.starts_with('_') || raw == "$-1\r\n" || raw == "*-1\r\n"; }
@@ -22,7 +22,7 @@ struct ParsedReply {
   // These point into the bytes.
   ByteView raw{};
   ByteView text{};  // This is a string's value, or else the first line without its type.
-  std::vector<ParsedReply> elements{};
+  std::vector<ReplyView> elements{};
 };
 
 }  // namespace meridian::redis
