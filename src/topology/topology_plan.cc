@@ -8,6 +8,7 @@
 #include "topology/key_moves.h"
 #include "topology/links.h"
 #include "topology/merge_settings.h"
+#include "topology/shared_hosts.h"
 #include "topology/size_settings.h"
 
 namespace meridian::topology {
@@ -679,6 +680,7 @@ TopologyPlan PlanChange(const Topology& present, const Tables& tables, const Top
   RefuseOtherEpoch(present, next, plan);
   CompareSystems(present, next, plan);
   NoteWriteLevels(next, plan);
+  JudgeSharedHosts(present, next, plan);
   if (present.partition_bits != next.partition_bits) return plan;
   std::set<PlacementId> placements;
   for (const Placement& placement : present.placements) placements.insert(placement.id);

@@ -21,6 +21,7 @@
 #include "topology/merge_settings.h"
 #include "topology/next_topology.h"
 #include "topology/prefix_settings.h"
+#include "topology/shared_hosts.h"
 #include "topology/size_settings.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
@@ -85,6 +86,8 @@ void Describe(const std::string& file, const topology::Topology& topology) {
   if (const std::string note = topology::NoteOnBudget(topology.limits); !note.empty())
     std::printf("  %s\n", note.c_str());
   for (const std::string& warning : topology::WarningsOfFewPartitions(topology))
+    std::puts(warning.c_str());
+  for (const std::string& warning : topology::WarningsOfSharedHosts(topology))
     std::puts(warning.c_str());
 }
 
