@@ -1,4 +1,4 @@
-"""Checks the tests of expiry, deletion, ordering and failover: a weakened rule must fail one.
+"""Checks the tests of expiry, deletion, ordering, failover and moves: a weakened rule must fail one.
 
     scripts/weaken-rules [NAME...]      all rules, or the named ones
 
@@ -48,6 +48,10 @@ def of_offer(file: str, rule: str, weakened: str) -> Weakening:
 
 def of_log(file: str, rule: str, weakened: str) -> Weakening:
     return Weakening("homelog/" + file, rule, weakened, "HomeLogTest.*")
+
+
+def of_move(file: str, rule: str, weakened: str) -> Weakening:
+    return Weakening("node/" + file, rule, weakened, "KeyMovesTest.*:*RestartDuringMoveTest.*")
 
 
 WEAKENINGS = {
@@ -234,6 +238,16 @@ WEAKENINGS = {
         "if (told ? !Holds(partition, *told) : waits) return false;",
         "told.reset();", "StandbysTest.*"
     ),
+    "unconfirmed-hold": of_move(
+        "moves/move_poll.cc", "if (awaited_.empty() || now.monotonic < call_at_) return;",
+        "if (now.monotonic - began_ > std::chrono::milliseconds(150)) awaited_.clear();"
+        "if (awaited_.empty() || now.monotonic < call_at_) return;"
+    ),
+    "late-copy": of_move("requests/key_routes.cc", " && move->term == options.move_term", ""),
+    "unpurged-target": of_move(
+        "moves/key_mover.cc", "Prepend({kMarkTargets, kDrain, kPurge})", "copied_ = Copied::kSome"
+    ),
+    "owed-pops": of_move("moves/key_mover.cc", "kAwaitPops,", ""),
 }
 
 
