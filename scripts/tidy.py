@@ -86,7 +86,7 @@ UNTESTED_FILES = {
     "node/moves/*.cc": "tests/scenario/key_moves_test.cc",
     "node/requests/key_routes.cc": "tests/scenario/key_moves_test.cc",
     "resp/*_reading.cc": "tests/scenario/key_moves_test.cc",
-    "redis/jobs/copied_sequence.cc": "tests/scenario/key_moves_test.cc",
+    "redis/jobs/*_copy.cc": "tests/scenario/key_moves_test.cc",
     "redis/jobs/key_copier.cc": "tests/scenario/key_moves_test.cc",
     "redis/conversation_routes.cc": "tests/scenario/key_moves_test.cc",
     "redis/databases.cc": "tests/scenario/prefixes_test.cc",

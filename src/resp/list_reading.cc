@@ -51,10 +51,10 @@ class ListReading final : public SequenceReading {
 
   // Cutting the copy back first lets the round run twice.
   void Push(std::uint64_t held, std::vector<ParsedReply>& elements) {
-    Write(held == 0 ? CommandWords{"DEL", copy_key()}
-                    : CommandWords{"LTRIM", copy_key(), "0", std::to_string(held - 1)});
+    Write(held == 0 ? CommandWords{"DEL", terms_.copy_key}
+                    : CommandWords{"LTRIM", terms_.copy_key, "0", std::to_string(held - 1)});
     for (auto next = elements.begin(); next != elements.end();) {
-      CommandWords push = {"RPUSH", copy_key()};
+      CommandWords push = {"RPUSH", terms_.copy_key};
       for (std::size_t bytes = 0;
            next != elements.end() && bytes < kBytesOfAPush && push.size() < kWordsOfAPush; ++next) {
         bytes += next->text.size();

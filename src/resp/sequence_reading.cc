@@ -22,9 +22,11 @@ void SequenceReading::AskPage(CommandWords words, ReadingRounds::Take take) {
 void SequenceReading::SizeNextPage(std::size_t largest_bytes) {
   static constexpr std::size_t kBytesBesideAnElement = 200;
   static constexpr std::size_t kElementsOfAPageMax = 10'000;
+  static constexpr std::size_t kElementsOfAFairSample = 256;
+  const std::size_t most =
+      page_count_ < kElementsOfAFairSample ? 8 * page_count_ : kElementsOfAPageMax;
   element_bytes_ = largest_bytes + kBytesBesideAnElement;
-  page_count_ = std::clamp<std::size_t>(rounds_.PageBytes() / element_bytes_, 1,
-                                        std::min(8 * page_count_, kElementsOfAPageMax));
+  page_count_ = std::clamp<std::size_t>(rounds_.PageBytes() / element_bytes_, 1, most);
 }
 
 }  // namespace meridian::resp

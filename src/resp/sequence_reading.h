@@ -49,8 +49,11 @@ class ReadingRounds {
 
 struct ReadingTerms {
   Bytes key{};
-  std::optional<Bytes> copy_key{};
   bool skips_elements = false;
+  bool copies = false;  // It then writes `copy_key`.
+  Bytes copy_key{};
+  // Both stores are homes of this system, which run the commands of a round in their order.
+  bool is_between_homes = false;
   std::size_t first_page_count = 8;  // Nothing is known of their size yet.
 };
 
@@ -75,8 +78,7 @@ class SequenceReading {
   // Adapts the count to the largest element of a page.
   void SizeNextPage(std::size_t largest_bytes);
   std::size_t page_count() const { return page_count_; }
-  bool copies() const { return terms_.copy_key.has_value(); }
-  const Bytes& copy_key() const { return terms_.copy_key.value(); }
+  bool copies() const { return terms_.copies; }
   // A round may run twice, so `error_of_repeat` names the error that its second run may meet.
   void Write(CommandWords words, ByteView error_of_repeat = {}) {
     rounds_.Write(std::move(words), error_of_repeat, nullptr);

@@ -89,6 +89,7 @@ class StreamReading final : public SequenceReading {
             NumberOfXinfo(group, "entries-read").value_or(-1)};
       }
     });
+    if (terms_.is_between_homes) ReadHeader();
     if (copies()) CreateCopy();
     ++stage_;
     return true;
@@ -96,10 +97,11 @@ class StreamReading final : public SequenceReading {
 
   // Only a group can create a stream that has never had an entry.
   void CreateCopy() {
-    Write({"DEL", copy_key()});
-    Write({"XGROUP", "CREATE", copy_key(), "first", "0", "MKSTREAM"});
-    Write({"XGROUP", "DESTROY", copy_key(), "first"});
-    rounds_.Write({"XINFO", "STREAM", copy_key()}, {}, [this](ParsedReply& reply) {
+    Write({"DEL", terms_.copy_key});
+    Write({"XGROUP", "CREATE", terms_.copy_key, "first", "0", "MKSTREAM"});
+    Write({"XGROUP", "DESTROY", terms_.copy_key, "first"});
+    if (copy_has_counters_) return;
+    rounds_.Write({"XINFO", "STREAM", terms_.copy_key}, {}, [this](ParsedReply& reply) {
       copy_has_counters_ = NumberOfXinfo(reply, "entries-added").has_value();
     });
   }
@@ -120,6 +122,7 @@ class StreamReading final : public SequenceReading {
                     std::to_string(kPendingOfAPage)},
                    [this, &group](ParsedReply& reply) { TakePending(group, reply.list); });
     }
+    if (has_asked && terms_.is_between_homes) ReadHeader();
     return has_asked;
   }
 
@@ -138,7 +141,15 @@ class StreamReading final : public SequenceReading {
     group.unread = rows.size() < kPendingOfAPage ? std::nullopt : group.pending.back().id.Next();
   }
 
+  // Where a round keeps its order, the header has come with the last one.
   bool AskHeader() {
+    if (terms_.is_between_homes) return false;
+    ReadHeader();
+    ++stage_;
+    return true;
+  }
+
+  void ReadHeader() {
     rounds_.Read({"XINFO", "STREAM", terms_.key}, [this](ParsedReply& reply) {
       last_id_ = StreamEntryId::In(FieldOfXinfo(reply, "last-generated-id").text);
       max_deleted_ = StreamEntryId::In(FieldOfXinfo(reply, "max-deleted-entry-id").text);
@@ -149,8 +160,6 @@ class StreamReading final : public SequenceReading {
       unmet_.clear();
       max_deleted_ = {};  // Placeholders can raise it, and only the entries show where those are.
     });
-    ++stage_;
-    return true;
   }
 
   bool AskEntries() {
@@ -168,7 +177,7 @@ class StreamReading final : public SequenceReading {
       const StreamEntryId id = StreamEntryId::In(entry.list[0].text);
       while (!unmet_.empty() && *unmet_.begin() < id) AddPlaceholder();
       unmet_.erase(id);
-      CommandWords add = {"XADD", copy_key(), id.Text()};
+      CommandWords add = {"XADD", terms_.copy_key, id.Text()};
       std::uint64_t& hash = fingerprint_.elements;
       hash = HashOf(add.back() + ' ' + std::to_string(entry.list[1].list.size()), hash);
       std::size_t bytes = 0;
@@ -194,7 +203,7 @@ class StreamReading final : public SequenceReading {
       deleted_.push_back(id);
       max_deleted_ = std::max(max_deleted_, id);
     }
-    if (copies()) Write({"XADD", copy_key(), id.Text(), "", ""}, kAddedBefore);
+    if (copies()) Write({"XADD", terms_.copy_key, id.Text(), "", ""}, kAddedBefore);
   }
 
   bool Finish() {
@@ -205,8 +214,8 @@ class StreamReading final : public SequenceReading {
     TakeFingerprint();
     if (!copies()) return false;
     for (const auto& [name, group] : groups_) CopyGroup(name, group);
-    for (const StreamEntryId& id : deleted_) Write({"XDEL", copy_key(), id.Text()});
-    Write({"XTRIM", copy_key(), "MAXLEN", std::to_string(fingerprint_.length)});
+    for (const StreamEntryId& id : deleted_) Write({"XDEL", terms_.copy_key, id.Text()});
+    Write({"XTRIM", terms_.copy_key, "MAXLEN", std::to_string(fingerprint_.length)});
     CopyCounters();
     ++stage_;
     return true;
@@ -231,28 +240,28 @@ class StreamReading final : public SequenceReading {
   }
 
   void CopyGroup(const Bytes& name, const GroupOfStream& group) {
-    Write({"XGROUP", "CREATE", copy_key(), name, group.last_delivered}, "BUSYGROUP");
+    Write({"XGROUP", "CREATE", terms_.copy_key, name, group.last_delivered}, "BUSYGROUP");
     const Instant now = rounds_.Now();
     std::set<Bytes> idle = group.consumers;
     for (const PendingOfGroup& one : group.pending) {
       idle.erase(*one.consumer);
-      Write({"XCLAIM", copy_key(), name, *one.consumer, "0", one.id.Text(), "IDLE",
+      Write({"XCLAIM", terms_.copy_key, name, *one.consumer, "0", one.id.Text(), "IDLE",
              std::to_string(Milliseconds(now - one.delivered)), "RETRYCOUNT",
              std::to_string(one.deliveries), "FORCE", "JUSTID"});
     }
     for (const Bytes& consumer : idle)
-      Write({"XGROUP", "CREATECONSUMER", copy_key(), name, consumer});
+      Write({"XGROUP", "CREATECONSUMER", terms_.copy_key, name, consumer});
   }
 
   void CopyCounters() {
     if (!entries_added_ || !copy_has_counters_) {
-      if (last_id_ != StreamEntryId{}) Write({"XSETID", copy_key(), last_id_.Text()});
+      if (last_id_ != StreamEntryId{}) Write({"XSETID", terms_.copy_key, last_id_.Text()});
       return;
     }
-    Write({"XSETID", copy_key(), last_id_.Text(), "ENTRIESADDED", std::to_string(*entries_added_),
-           "MAXDELETEDID", max_deleted_.Text()});
+    Write({"XSETID", terms_.copy_key, last_id_.Text(), "ENTRIESADDED",
+           std::to_string(*entries_added_), "MAXDELETEDID", max_deleted_.Text()});
     for (const auto& [name, group] : groups_) {
-      Write({"XGROUP", "SETID", copy_key(), name, group.last_delivered, "ENTRIESREAD",
+      Write({"XGROUP", "SETID", terms_.copy_key, name, group.last_delivered, "ENTRIESREAD",
              std::to_string(group.entries_read)});
     }
   }
@@ -265,7 +274,7 @@ class StreamReading final : public SequenceReading {
   StreamEntryId last_id_;
   StreamEntryId max_deleted_;
   std::optional<std::int64_t> entries_added_;
-  bool copy_has_counters_ = false;
+  bool copy_has_counters_ = terms_.is_between_homes;
 };
 
 }  // namespace

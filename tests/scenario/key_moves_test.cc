@@ -146,6 +146,60 @@ TEST_F(KeyMovesTest, AGroupGetsEachEntryOnceWhileItsStreamMoves) {
   EXPECT_THAT(*woken, ElementsAre(HasSubstr("first"), HasSubstr("first")));
 }
 
+TEST_F(KeyMovesTest, ALongStreamMovesBetweenDistantHomesWhileItIsWritten) {
+  Move(WithB(Place::kOtherHome));
+  const RedisWords add{"XADD", "b:events", "MAXLEN", "10000", "*", "event", "completed"};
+  Pipe(3, std::vector(10'000, add));
+  Say(3, {"XGROUP", "CREATE", "b:events", "g", "0"});
+  Edit(Usual());
+  Bytes last;
+  for (const Instant end = s_.now() + seconds(20); s_.now() < end && Present().key_move;) {
+    last = Pipe(3, {add,
+                    {"XREADGROUP", "GROUP", "g", "c", "COUNT", "1", "STREAMS", "b:events", ">"},
+                    {"HINCRBY", "b:meta", "n", "1"}})
+               .at(0);
+    s_.RunFor(std::chrono::milliseconds(100));
+  }
+  EXPECT_EQ(Present().committed_moves, 2U) << Problems();
+  EXPECT_EQ(Say(1, {"XLEN", "b:events"}), ":10000\r\n");
+  EXPECT_THAT(Say(1, {"XREVRANGE", "b:events", "+", "-", "COUNT", "1"}), HasSubstr(last));
+}
+
+TEST_F(KeyMovesTest, LargeCollectionsBecomeMergedWhileTheyAreWritten) {
+  Move(WithB(Place::kOtherHome));
+  std::vector<RedisWords> fill{{"ZADD", "b:zset"}, {"HSET", "b:hash"}, {"SADD", "b:set"}};
+  for (int i = 0; i < 3000; ++i) {
+    const Bytes name = std::to_string(i);
+    for (RedisWords& words : fill) words.insert(words.end(), words[0] == "SADD" ? 1 : 2, name);
+  }
+  fill.push_back({"EXPIRE", "b:set", "9000"});
+  Pipe(3, fill);
+  Edit(WithB(Place::kMerged));
+  int writes = 0;
+  for (; writes < 150 && Present().key_move; ++writes) {
+    const Bytes name = std::to_string(writes);
+    Pipe(3, {{"ZADD", "b:zset", "-1", name},
+             {"HEXPIRE", "b:hash", "9000", "FIELDS", "1", name},
+             {"HPERSIST", "b:hash", "FIELDS", "1", std::to_string(writes - 10)},
+             {"SREM", "b:set", name}});
+    s_.RunFor(std::chrono::milliseconds(100));
+  }
+  ASSERT_EQ(Present().committed_moves, 2U);
+  s_.RunFor(seconds(1));
+  const auto count = [](int number) { return ':' + std::to_string(number) + "\r\n"; };
+  EXPECT_THAT(Pipe(2, {{"ZCARD", "b:zset"},
+                       {"ZCOUNT", "b:zset", "-1", "-1"},
+                       {"SCARD", "b:set"},
+                       {"HLEN", "b:hash"}}),
+              ElementsAre(count(3000), count(writes), count(3000 - writes), count(3000)));
+  EXPECT_NE(Say(2, {"TTL", "b:set"}), ":-1\r\n");
+  for (int i = 0; i < writes; ++i) {
+    EXPECT_EQ(Say(2, {"HTTL", "b:hash", "FIELDS", "1", std::to_string(i)}) == "*1\r\n:-1\r\n",
+              i < writes - 10)
+        << i;
+  }
+}
+
 TEST_F(KeyMovesTest, APopThatNeverReachesItsClientIsPutBackBeforeItsListMoves) {
   Say(1, {"RPUSH", "b:list", "job"});
   const auto slow = std::make_shared<RedisConnection>(
@@ -198,6 +252,7 @@ TEST_F(KeyMovesTest, AHoldThatARegionInterruptsIsGivenUpAndTriedAgain) {
   EXPECT_LT(took_, seconds(2) + 40 * kOneWay);
   // It has not learned whether the move was committed.
   EXPECT_THAT(Say(3, {"INCR", "b:n"}), HasSubstr("held for a move"));
+  EXPECT_THAT(s_.Status(Scenario::Node(3, 1)), HasSubstr("has not told the outcome of their hold"));
   s_.Heal();
   EXPECT_TRUE(AwaitEnd());
   EXPECT_EQ(Say(3, {"INCR", "b:n"}), ":2\r\n");

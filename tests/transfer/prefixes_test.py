@@ -192,6 +192,7 @@ class PrefixesTest(SandboxTest):
 
         self.box.run("dev", "kill", "eu-west-1")
         self.edit(topology(APP, sessions("rl:"), regions=2))
+        self.says("meridian topology plan next.yaml", 0, "node eu-west-1 does not answer")
         self.says("meridian topology apply next.yaml --yes", 0, "to sessions: 5 keys")
         route = 'prefix "rl:" of database 0 moves from namespace app to sessions'
         wait_until(lambda: re.search(f"move of keys: copying; 0 keys .* waits for .*\n  {route}",

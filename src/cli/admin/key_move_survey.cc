@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "cli/admin/reachability.h"
 #include "cli/database_namespaces.h"
 #include "cli/progress.h"
 #include "cli/redis_ports.h"
@@ -204,6 +205,8 @@ nlohmann::json SurveyKeyMove(const topology::Topology& present, const topology::
   std::map<std::uint16_t, std::vector<MovingKeys>> databases;
   for (const topology::MovedKeys& route : PendingKeysOf(next))
     databases[route.database].push_back({route});
+  if (!databases.empty())
+    std::ranges::move(NodesThatStopAMove(next), std::back_inserter(plan.risks));
   for (auto& [number, all] : databases) {
     const Result<Done> read = MovingKeysReader(next, all).Read(present);
     if (!read) {

@@ -104,4 +104,18 @@ std::vector<std::string> UnreachableIn(const topology::Topology& present,
   return unreachable;
 }
 
+std::vector<std::string> NodesThatStopAMove(const topology::Topology& next) {
+  std::vector<std::string> silent;
+  for (const topology::Region& region : next.regions) {
+    if (region.state == topology::RegionState::kRemoved) continue;
+    for (const topology::Node& node : region.nodes) {
+      if (!TroubleWith({"", node.name, node.http, {}})) continue;
+      silent.push_back("node " + node.name +
+                       " does not answer: the move of keys waits until it is back or removed, "
+                       "and no backup can be made until then, even if the move is taken back");
+    }
+  }
+  return silent;
+}
+
 }  // namespace meridian::cli

@@ -20,4 +20,7 @@ namespace meridian::cli {
 std::vector<std::string> UnreachableIn(const topology::Topology& present,
                                        const topology::Topology& next);
 
+// A line for each node that does not answer, since a move of keys needs them all.
+std::vector<std::string> NodesThatStopAMove(const topology::Topology& next);
+
 }  // namespace meridian::cli

@@ -83,6 +83,9 @@ void Describe(const std::string& file, const topology::Topology& topology) {
     std::puts(link.paused ? ", paused" : "");
   }
   if (topology.global_pubsub) std::puts("  Pub/Sub is global");
+}
+
+void PrintWarningsOfFile(const topology::Topology& topology) {
   if (const std::string note = topology::NoteOnBudget(topology.limits); !note.empty())
     std::printf("  %s\n", note.c_str());
   for (const std::string& warning : topology::WarningsOfFewPartitions(topology))
@@ -106,6 +109,7 @@ int Validate(const std::string& file) {
     return Complain("1 error"), kExitNo;
   }
   Describe(file, topology);
+  PrintWarningsOfFile(topology);
   return kExitOk;
 }
 

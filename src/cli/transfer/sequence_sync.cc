@@ -75,8 +75,9 @@ Result<std::vector<SequenceSync::Seen>> SequenceSync::Read(SyncRound& side, cons
   std::deque<SequenceOfJob> sequences;
   for (SyncJob* const job : jobs) {
     resp::ReadingTerms terms{.key = pass == Pass::kOfCopy ? TemporaryNameOf(job->key) : job->key,
-                             .skips_elements = pass == Pass::kOutline};
-    if (pass == Pass::kCopying) terms.copy_key = TemporaryNameOf(job->key);
+                             .skips_elements = pass == Pass::kOutline,
+                             .copies = pass == Pass::kCopying};
+    if (terms.copies) terms.copy_key = TemporaryNameOf(job->key);
     const auto begin = job->from.type == "list" ? resp::BeginListReading : resp::BeginStreamReading;
     SequenceOfJob& sequence = sequences.emplace_back(rounds, *job);
     sequence.reading = begin(sequence, std::move(terms));

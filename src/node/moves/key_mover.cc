@@ -19,6 +19,7 @@ constexpr Duration kHoldMax = std::chrono::milliseconds(1400);
 constexpr int kRoundTripsOfAHold = 16;
 constexpr unsigned kSetbackDoublingsMax = 6;
 constexpr Duration kMoveStuckAfter = std::chrono::seconds(30);
+constexpr Duration kHoldStuckAfter = std::chrono::seconds(15);
 
 }  // namespace
 
@@ -195,6 +196,14 @@ void KeyMover::Describe(Moment now, api::Report& report) const {
   report.Counter("key_move_holds_given_up_total",
                  "Holds of moving keys that this node has given up, to try again later.",
                  holds_given_up_);
+  const topology::Region* const deciding = ring_.topology().DecidingRegion();
+  const bool holds = term_ != 0 && stage_ == Stage::kHolding && deciding != nullptr;
+  if (holds && now.monotonic - term_began_ > kHoldStuckAfter) {
+    report.Problem("hold of keys",
+                   "the moving keys are refused, because " + deciding->name +
+                       " has not told the outcome of their hold; bring it back, or if it is lost, "
+                       "run `meridian topology take-over` with another region");
+  }
   if (IsMover() && now.monotonic - progressed_at_ > kMoveStuckAfter)
     report.Problem("move of keys", "the move of keys does not end: " + Progress(now));
 }

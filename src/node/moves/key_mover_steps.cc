@@ -1,7 +1,7 @@
 // The part of KeyMover that runs the steps of a term, one at a time.
 
 #include <algorithm>
-#include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "base/check.h"
@@ -12,6 +12,7 @@ namespace meridian::node {
 namespace {
 
 constexpr std::size_t kKeysCopiedAtOnce = 512;
+constexpr std::size_t kKeysLookedAtForAJob = 4096;
 constexpr std::size_t kChangedKeysMax = 100'000;
 constexpr Duration kBetweenMoveRounds = std::chrono::milliseconds(10);
 constexpr Duration kBetweenRehearsals = std::chrono::milliseconds(200);
@@ -26,6 +27,26 @@ constexpr int kRoundTripsOfARehearsal = 10;
 constexpr Duration kDrainMax = std::chrono::seconds(20);
 // A nearest read at a standby is at most this stale, and must not miss all the copies.
 constexpr Duration kStandbysCatchUp = std::chrono::seconds(5);
+
+// Returns the source and the target of a key, or two zeros if it does not move.
+std::pair<NamespaceId, NamespaceId> WayOfChangedKey(const topology::Ring& ring,
+                                                    const local::ChangedKey& one) {
+  const topology::KeyRouting::Databases& databases = ring.routing().databases();
+  const auto found = databases.find(one.database);
+  if (found == databases.end() || !found->second->IsMoving(one.key)) return {};
+  return {found->second->ServerOf(one.key), found->second->coming.value().Find(one.key)};
+}
+
+// A job has the first of the changed keys, and further ones that go the same way.
+std::vector<local::ChangedKey> KeysOfNextJob(const topology::Ring& ring,
+                                             const std::set<local::ChangedKey>& changed) {
+  const auto way = WayOfChangedKey(ring, *changed.begin());
+  std::vector<local::ChangedKey> keys;
+  for (const local::ChangedKey& one : changed | std::views::take(kKeysLookedAtForAJob)) {
+    if (keys.size() < kKeysCopiedAtOnce && WayOfChangedKey(ring, one) == way) keys.push_back(one);
+  }
+  return keys;
+}
 
 }  // namespace
 
@@ -161,8 +182,11 @@ void KeyMover::EndJob(Moment now, MoveClient::Outcome outcome) {
   failure_.clear();
   if (copied_ != Copied::kAll) progressed_at_ = now.monotonic;
   if (steps_.front() != Step::kCopyChanged) return EndPage(now, std::move(outcome));
-  MERIDIAN_CHECK(copying_ <= changed_.size());
-  changed_.erase(changed_.begin(), std::next(changed_.begin(), std::ptrdiff_t(copying_)));
+  // No report is taken during a job, and another term ends it, so these are still its keys.
+  MERIDIAN_CHECK(!changed_.empty());
+  const std::vector<local::ChangedKey> copied = KeysOfNextJob(ring_, changed_);
+  MERIDIAN_CHECK(copied.size() == copying_);
+  for (const local::ChangedKey& one : copied) changed_.erase(one);
   keys_ += copying_;
   bytes_ += outcome.bytes;
 }
@@ -214,24 +238,13 @@ void KeyMover::FailJob(Moment now, const MoveClient::Outcome& outcome) {
   wake_at_ = now.monotonic + pause;
 }
 
-// A job has keys that lie side by side, and go the same way.
 void KeyMover::CopyChanged(Moment now) {
-  const topology::KeyRouting::Databases& databases = ring_.routing().databases();
-  const auto way_of = [&](const local::ChangedKey& one) {
-    const auto found = databases.find(one.database);
-    if (found == databases.end() || !found->second->IsMoving(one.key))
-      return std::pair<NamespaceId, NamespaceId>();
-    return std::pair(found->second->ServerOf(one.key), found->second->coming.value().Find(one.key));
-  };
-  while (!changed_.empty() && way_of(*changed_.begin()).first == NamespaceId{})
+  while (!changed_.empty() && WayOfChangedKey(ring_, *changed_.begin()).first == NamespaceId{})
     changed_.erase(changed_.begin());
   if (changed_.empty()) return EndStep(now);
-  const auto way = way_of(*changed_.begin());
+  const auto way = WayOfChangedKey(ring_, *changed_.begin());
   std::vector<Bytes> keys;
-  for (const local::ChangedKey& one : changed_) {
-    if (keys.size() == kKeysCopiedAtOnce || way_of(one) != way) break;
-    keys.push_back(one.key);
-  }
+  for (local::ChangedKey& one : KeysOfNextJob(ring_, changed_)) keys.push_back(std::move(one.key));
   copying_ = keys.size();
   client_.Copy(now, way.first, way.second, std::move(keys));
 }

@@ -1,58 +1,57 @@
 #include "redis/jobs/key_copier.h"
 
 #include <algorithm>
-#include <deque>
 #include <functional>
 #include <iterator>
 #include <list>
-#include <span>
 #include <utility>
 
 #include "base/check.h"
 #include "redis/conversation.h"
-#include "redis/jobs/copied_sequence.h"
-#include "redis/reply_view.h"
+#include "redis/jobs/collection_copy.h"
+#include "redis/jobs/sequence_copy.h"
 #include "redis/scan_places.h"
 
 namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSmallStringBytes = 8192;
-constexpr std::size_t kEntriesOfACopiedPage = 256;
 constexpr std::size_t kBytesOfACopiedRound = std::size_t{8} << 20;
-constexpr std::size_t kBytesOfASequencePage = std::size_t{2} << 20;
+constexpr std::size_t kBytesOfACopiedPage = std::size_t{4} << 20;
 constexpr std::size_t kKeysOfARoundMax = 512;
 constexpr std::size_t kKeysOfAFirstRound = 32;
 
 using resp::CommandWords;
-using ReplyViews = std::span<const ReplyView>;
-
-// A key that takes further rounds.
-struct PagedKey {
-  bool IsOf(ByteView name) const { return type == name; }
-
-  CommandWords NextRead() const {
-    if (IsOf("string")) return {"get", key};
-    const char* const scan = IsOf("hash") ? "hscan" : IsOf("set") ? "sscan" : "zscan";
-    return {scan, key, std::to_string(cursor), "count", std::to_string(count)};
-  }
-
-  Bytes key;
-  Bytes type;
-  std::int64_t deadline_ms = -1;
-  std::uint64_t cursor = 0;
-  std::size_t count = kEntriesOfACopiedPage;
-  bool is_begun = false;  // The target has a part of it.
-  // These two are of the page that was read last.
-  std::vector<Bytes> entries{};
-  bool is_last = false;
-};
 
 CommandWords SetCommandFor(const Bytes& key, ByteView value, std::int64_t deadline_ms) {
   CommandWords words{"set", key, Bytes(value)};
   if (deadline_ms > 0) words.insert(words.end(), {"pxat", std::to_string(deadline_ms)});
   return words;
 }
+
+class LargeStringCopy final : public KeyCopy {
+ public:
+  LargeStringCopy(CopyJob& job, const Bytes& key, std::int64_t deadline_ms)
+      : KeyCopy(job, key), deadline_ms_(deadline_ms) {}
+
+ private:
+  Round NextReads() override {
+    if (std::exchange(is_read_, true)) return {};
+    return {.commands = {{"get", key_}}, .reads_page = true};
+  }
+
+  // A key that has changed its type is copied again anyway.
+  std::string TakeReads(ReplyViews replies) override {
+    const ReplyView& value = replies[0];
+    if (value.IsError()) return std::string(IsWrongType(value) ? "" : value.text);
+    AddWrite(value.IsNull() ? CommandWords{"del", key_}
+                            : SetCommandFor(key_, value.text, deadline_ms_));
+    return {};
+  }
+
+  const std::int64_t deadline_ms_;
+  bool is_read_ = false;
+};
 
 class ConversingCopier final : public api::KeyCopier {
  public:
@@ -61,6 +60,7 @@ class ConversingCopier final : public api::KeyCopier {
     std::vector<Database> databases;
     databases.reserve(terms.spaces.size());
     for (Space& space : terms.spaces) {
+      are_homes_.push_back(space.is_home);
       databases.push_back({.space = std::move(space.name),
                            .placement = space.placement,
                            .is_linearizable = space.is_home,
@@ -74,36 +74,35 @@ class ConversingCopier final : public api::KeyCopier {
 
   void List(Moment now, std::size_t space, std::uint64_t cursor) override {
     Begin(now, space, space);
-    Send(space, {{"scan", std::to_string(cursor), "count", "1000"}}, [this](ReplyViews replies) {
-      const std::vector<ReplyView>& page = replies[0].elements;
-      if (page.size() != 2) return Fail(replies[0].text, {});
-      result_.cursor = static_cast<std::uint64_t>(page[0].Integer());
-      for (const ReplyView& key : page[1].elements) result_.keys.emplace_back(key.text);
-      GoOn();
-    });
+    Send({SelectOf(space), {"scan", std::to_string(cursor), "count", "1000"}},
+         [this](ReplyViews replies) {
+           const std::vector<ReplyView>& page = replies[1].elements;
+           if (page.size() != 2) return Fail(replies[1].text, {});
+           result_.cursor = static_cast<std::uint64_t>(page[0].Integer());
+           for (const ReplyView& key : page[1].elements) result_.keys.emplace_back(key.text);
+           GoOn();
+         });
     Pump();
   }
 
   void Copy(Moment now, std::size_t from, std::size_t to, std::vector<Bytes> keys) override {
     Begin(now, from, to);
-    std::vector<CommandWords> reads;
+    std::vector<CommandWords> reads{SelectOf(from)};
     for (const Bytes& key : keys) {
       // In this order a key that expires meanwhile is found to be gone.
       reads.push_back({"getrange", key, "0", std::to_string(kSmallStringBytes - 1)});
       reads.push_back({"pexpiretime", key});
       reads.push_back({"type", key});
     }
-    Send(from, reads,
-         [this, keys = std::move(keys)](ReplyViews replies) { OnKeys(keys, replies); });
+    Send(reads,
+         [this, keys = std::move(keys)](ReplyViews replies) { OnKeys(keys, replies.subspan(1)); });
     Pump();
   }
 
   void Erase(Moment now, std::size_t space, std::vector<Bytes> keys) override {
     Begin(now, space, space);
-    std::vector<CommandWords> deletes;
-    deletes.reserve(keys.size());
-    for (Bytes& key : keys) deletes.push_back({"del", std::move(key)});
-    Write(deletes);
+    for (const Bytes& key : keys) AddPlainWrite({"del", key});
+    GoOn();
     Pump();
   }
 
@@ -122,40 +121,47 @@ class ConversingCopier final : public api::KeyCopier {
   }
 
   void OnAnswer(Moment now, const Request& request, ByteView body) override {
-    conversation_.OnAnswer(now_ = now, request.call, request.place, body);
+    conversation_.OnAnswer(job_.now = now, request.call, request.place, body);
     Pump();
   }
 
   void Tick(Moment now) override {
-    conversation_.Tick(now_ = now);
+    conversation_.Tick(job_.now = now);
     Pump();
   }
   Instant NextDeadline() const override { return conversation_.NextDeadline(); }
 
  private:
   using Then = std::function<void(ReplyViews)>;
+  struct SentRound {
+    KeyCopy* copy = nullptr;
+    std::size_t first = 0;  // This is the place of its first command.
+    std::size_t count = 0;
+    bool reads_page = false;
+  };
 
   void Begin(Moment now, std::size_t from, std::size_t to) {
     MERIDIAN_CHECK(!then_ && !outcome_);
-    now_ = now;
+    job_.now = now;
     from_ = from;
     to_ = to;
     result_ = {};
-    paged_.clear();
-    sequences_.clear();
+    copies_.clear();
+    plain_writes_ = 0;
+    job_.has_merged_target = !are_homes_.at(to);
   }
 
-  void Send(std::size_t space, const std::vector<CommandWords>& commands, Then then) {
+  static CommandWords SelectOf(std::size_t space) { return {"select", std::to_string(space)}; }
+
+  void Send(const std::vector<CommandWords>& commands, Then then) {
     Reply wire;
-    const auto add = [&wire](const CommandWords& words) {
+    for (const CommandWords& words : commands) {
       wire.Array(words.size());
       for (const Bytes& word : words) wire.Text(word);
-    };
-    add({"select", std::to_string(space)});
-    std::ranges::for_each(commands, add);
-    awaited_ = 1 + commands.size();
+    }
+    awaited_ = commands.size();
     then_ = std::move(then);
-    conversation_.Receive(now_, wire.Take());
+    conversation_.Receive(job_.now, wire.Take());
   }
 
   // The conversation reads on only while its replies are taken.
@@ -167,7 +173,7 @@ class ConversingCopier final : public api::KeyCopier {
       ByteView rest = ByteView(received_).substr(counted_);
       while (ReplyView::Take(rest)) --awaited_;
       counted_ = received_.size() - rest.size();
-      awaited_ == 0 ? Deliver() : conversation_.Receive(now_, {});
+      awaited_ == 0 ? Deliver() : conversation_.Receive(job_.now, {});
     }
   }
 
@@ -178,7 +184,7 @@ class ConversingCopier final : public api::KeyCopier {
     ByteView rest = bytes;
     while (std::optional<ReplyView> reply = ReplyView::Take(rest))
       replies.push_back(*std::move(reply));
-    std::exchange(then_, nullptr)(ReplyViews(replies).subspan(1));
+    std::exchange(then_, nullptr)(replies);
   }
 
   void Fail(ByteView why, const Bytes& key) {
@@ -186,198 +192,92 @@ class ConversingCopier final : public api::KeyCopier {
     if (!key.empty()) outcome_->keys = {key};
   }
 
-  static bool IsWrongType(const ReplyView& reply) { return reply.raw.starts_with("-WRONGTYPE"); }
+  // These go first, and all at once.
+  void AddPlainWrite(CommandWords words) {
+    copies_.push_front(std::make_unique<KeyCopy>(job_, words[1]));
+    copies_.front()->AddWrite(std::move(words));
+    ++plain_writes_;
+  }
 
   void OnKeys(const std::vector<Bytes>& keys, ReplyViews replies) {
-    std::vector<CommandWords> writes;
     for (const Bytes& key : keys) {
-      const ReplyView& value = replies[0];
-      const ReplyView& deadline = replies[1];
-      const ReplyView& type = replies[2];
       for (const ReplyView& reply : replies.first(3)) {
         if (reply.IsError() && !IsWrongType(reply)) return Fail(reply.text, key);
       }
+      const ReplyView& value = replies[0];
+      const std::int64_t deadline_ms = replies[1].Integer();
+      const ByteView type = replies[2].text;
       replies = replies.subspan(3);
-      if (type.text == "none") {
-        writes.push_back({"del", key});
-      } else if (type.text == "string" && !value.IsError() &&
-                 value.text.size() < kSmallStringBytes) {
-        writes.push_back(SetCommandFor(key, value.text, deadline.Integer()));
-      } else if (type.text == "list" || type.text == "stream") {
-        sequences_.emplace_back(key, type.text, deadline.Integer(), now_, page_bytes_);
+      if (type == "none") {
+        AddPlainWrite({"del", key});
+      } else if (type == "string" && !value.IsError() && value.text.size() < kSmallStringBytes) {
+        AddPlainWrite(SetCommandFor(key, value.text, deadline_ms));
+      } else if (type == "string") {
+        copies_.push_back(std::make_unique<LargeStringCopy>(job_, key, deadline_ms));
+      } else if (type == "list" || type == "stream") {
+        copies_.push_back(BeginSequenceCopy(job_, key, type, deadline_ms));
       } else {
-        paged_.push_back({key, Bytes(type.text), deadline.Integer()});
+        copies_.push_back(BeginCollectionCopy(job_, key, type, deadline_ms));
+        if (!copies_.back()) return Fail("a key is of an unknown type", key);
       }
     }
-    Write(writes);
+    GoOn();
   }
 
-  void CountBytes(const CommandWords& words) {
-    for (const Bytes& word : std::span(words).subspan(1)) result_.bytes += word.size();
-  }
-
-  // EXISTS finds out whether a cache has evicted the first part of a key.
-  void Write(const std::vector<CommandWords>& writes) {
-    std::vector<std::pair<Bytes, bool>> keys;
-    for (const CommandWords& words : writes) {
-      keys.emplace_back(words[1], words[0] == "exists");
-      CountBytes(words);
-    }
-    Send(to_, writes, [this, keys = std::move(keys)](ReplyViews replies) {
-      for (std::size_t i = 0; i < keys.size(); ++i) {
-        if (replies[i].IsError()) return Fail(replies[i].text, keys[i].first);
-        if (keys[i].second && replies[i].Integer() == 0)
-          return Fail("a key has left its target before it was whole", keys[i].first);
-      }
-      GoOn();
-    });
-  }
-
+  // The next rounds of many keys travel together.
   void GoOn() {
-    if (paged_.empty()) return ReadSequences();
-    std::vector<CommandWords> reads;
-    for (const PagedKey& key : paged_) {
-      if (reads.size() < width_) reads.push_back(key.NextRead());
-    }
-    Send(from_, reads, [this](ReplyViews replies) { OnPages(replies); });
-  }
-
-  // A key that has changed its type is copied again anyway.
-  void OnPages(ReplyViews replies) {
-    std::vector<PagedKey> read;
-    std::size_t bytes = 1;
-    for (const ReplyView& reply : replies) {
-      PagedKey key = std::move(paged_.front());
-      paged_.pop_front();
-      bytes += reply.raw.size();
-      if (IsWrongType(reply)) continue;
-      if (reply.IsError() && key.count == 1) return Fail(reply.text, key.key);
-      if (reply.IsError()) {
-        key.count = std::max<std::size_t>(key.count / 16, 1);
-        paged_.push_back(std::move(key));
+    const std::size_t plain = std::exchange(plain_writes_, 0);
+    std::vector<std::pair<KeyCopy*, KeyCopy::Round>> rounds;
+    for (auto next = copies_.begin(); next != copies_.end() && rounds.size() < plain + width_;) {
+      KeyCopy::Round round = (*next)->Next();
+      if (round.commands.empty()) {
+        result_.bytes += (*next)->written_bytes();
+        next = copies_.erase(next);
       } else {
-        TakePage(reply, read.emplace_back(std::move(key)));
+        rounds.emplace_back(next++->get(), std::move(round));
       }
     }
-    SizeNextRound(replies.size(), bytes);
-    ReadFieldDeadlines(std::move(read));
-  }
-
-  void SizeNextRound(std::size_t keys, std::size_t bytes) {
-    width_ = std::clamp<std::size_t>(kBytesOfACopiedRound * keys / bytes, 1, kKeysOfARoundMax);
-  }
-
-  static void TakePage(const ReplyView& reply, PagedKey& key) {
-    key.entries.clear();
-    key.is_last = true;
-    if (key.IsOf("string")) {
-      if (!reply.IsNull()) key.entries.emplace_back(reply.text);
-      return;
-    }
-    for (const ReplyView& entry : reply.elements.at(1).elements)
-      key.entries.emplace_back(entry.text);
-    key.cursor = static_cast<std::uint64_t>(reply.elements[0].Integer());
-    key.is_last = key.cursor == 0;
-  }
-
-  static bool HasFields(const PagedKey& key) { return key.IsOf("hash") && !key.entries.empty(); }
-
-  void ReadFieldDeadlines(std::vector<PagedKey> keys) {
-    std::vector<CommandWords> reads;
-    for (const PagedKey& key : keys) {
-      if (!HasFields(key)) continue;
-      CommandWords& words = reads.emplace_back(
-          CommandWords{"hpexpiretime", key.key, "fields", std::to_string(key.entries.size() / 2)});
-      for (std::size_t i = 0; i < key.entries.size(); i += 2) words.push_back(key.entries[i]);
-    }
-    Send(from_, reads, [this, keys = std::move(keys)](ReplyViews replies) mutable {
-      std::vector<CommandWords> writes;
-      for (PagedKey& key : keys) {
-        const ReplyView* const deadlines = HasFields(key) ? replies.data() : nullptr;
-        if (deadlines != nullptr) replies = replies.subspan(1);
-        if (deadlines != nullptr && deadlines->IsError() && !IsWrongType(*deadlines))
-          return Fail(deadlines->text, key.key);
-        AddWrites(key, deadlines, writes);
-        if (!key.is_last) paged_.push_front(std::move(key));
-      }
-      Write(writes);
-    });
-  }
-
-  // A field that has no deadline says -1, and one that has expired since its page -2.
-  static void AddWrites(PagedKey& key, const ReplyView* deadlines,
-                        std::vector<CommandWords>& writes) {
-    if (key.IsOf("string") && !key.entries.empty())
-      return writes.push_back(SetCommandFor(key.key, key.entries[0], key.deadline_ms));
-    if (!key.is_begun) writes.push_back({"del", key.key});
-    if (key.is_begun) writes.push_back({"exists", key.key});
-    if (key.IsOf("zset")) {
-      for (std::size_t i = 0; i < key.entries.size(); i += 2)
-        key.entries[i].swap(key.entries[i + 1]);
-    }
-    const char* const add = key.IsOf("hash") ? "hset" : key.IsOf("set") ? "sadd" : "zadd";
-    if (!key.entries.empty()) {
-      CommandWords& words = writes.emplace_back(CommandWords{add, key.key});
-      words.insert(words.end(), key.entries.begin(), key.entries.end());
-      key.is_begun = true;
-    }
-    for (std::size_t i = 0; deadlines != nullptr && i < deadlines->elements.size(); ++i) {
-      const std::int64_t deadline_ms = deadlines->elements[i].Integer();
-      if (deadline_ms == -1) continue;
-      writes.push_back({"hpexpireat", key.key,
-                        std::to_string(std::max<std::int64_t>(deadline_ms, 1)), "fields", "1",
-                        key.entries[2 * i]});
-    }
-    if (key.is_last && key.deadline_ms > 0)
-      writes.push_back({"pexpireat", key.key, std::to_string(key.deadline_ms)});
-  }
-
-  void ReadSequences() {
-    std::vector<CopiedSequence*> busy;
-    std::vector<CommandWords> reads;
-    for (auto next = sequences_.begin(); next != sequences_.end() && busy.size() < width_;) {
-      if (!next->Step()) {
-        next = sequences_.erase(next);
-        continue;
-      }
-      std::ranges::move(next->TakeReads(), std::back_inserter(reads));
-      busy.push_back(&*next++);
-    }
-    if (busy.empty()) {
+    if (rounds.empty()) {
       outcome_ = std::move(result_);
       return;
     }
-    page_bytes_ = std::min(kBytesOfACopiedRound / busy.size(), kBytesOfASequencePage);
-    Send(from_, reads, [this, busy](ReplyViews replies) { WriteSequences(busy, replies); });
+    job_.page_bytes =
+        std::min(kBytesOfACopiedRound / std::max<std::size_t>(rounds.size() - plain, 1),
+                 kBytesOfACopiedPage);
+    std::vector<CommandWords> commands;
+    std::vector<SentRound> sent;
+    for (const bool is_of_target : {false, true}) {
+      commands.push_back(SelectOf(is_of_target ? to_ : from_));
+      for (auto& [copy, round] : rounds) {
+        if (round.is_of_target != is_of_target) continue;
+        sent.push_back({copy, commands.size(), round.commands.size(), round.reads_page});
+        std::ranges::move(round.commands, std::back_inserter(commands));
+      }
+    }
+    Send(commands, [this, sent = std::move(sent)](ReplyViews replies) { OnRounds(sent, replies); });
   }
 
-  void WriteSequences(const std::vector<CopiedSequence*>& busy, ReplyViews replies) {
-    std::vector<CommandWords> writes;
-    std::vector<CopiedSequence*> writers;
+  void OnRounds(const std::vector<SentRound>& sent, ReplyViews replies) {
+    std::size_t pages = 0;
     std::size_t bytes = 1;
-    const auto pages = std::ranges::count_if(busy, &CopiedSequence::awaits_page);
-    for (CopiedSequence* const sequence : busy) {
-      for (; sequence->unanswered() != 0; replies = replies.subspan(1)) {
-        if (!sequence->OnRead(replies[0])) return Fail(replies[0].text, sequence->key());
-        bytes += replies[0].raw.size();
-      }
-      std::ranges::move(sequence->TakeWrites(), std::back_inserter(writes));
-      writers.resize(writes.size(), sequence);
+    for (const SentRound& round : sent) {
+      const ReplyViews own = replies.subspan(round.first, round.count);
+      if (const std::string error = round.copy->Take(own); !error.empty())
+        return Fail(error, round.copy->key());
+      if (!round.reads_page) continue;
+      ++pages;
+      bytes += own.back().raw.size();
     }
-    if (pages != 0) SizeNextRound(static_cast<std::size_t>(pages), bytes);
-    for (const CommandWords& words : writes) CountBytes(words);
-    Send(to_, writes, [this, writers = std::move(writers)](ReplyViews written) {
-      for (std::size_t i = 0; i < writers.size(); ++i) {
-        if (!writers[i]->OnWritten(written[i])) return Fail(written[i].text, writers[i]->key());
-      }
-      ReadSequences();
-    });
+    if (pages != 0)
+      width_ = std::clamp<std::size_t>(kBytesOfACopiedRound * pages / bytes, 1, kKeysOfARoundMax);
+    GoOn();
   }
 
   ScanPlaces places_;
   Surroundings around_;
   Conversation conversation_;
-  Moment now_;
+  std::vector<bool> are_homes_;
+  CopyJob job_{.page_bytes = kBytesOfACopiedPage};
   Then then_;
   std::size_t awaited_ = 0;
   std::size_t rounds_ = 0;  // So often it has taken replies.
@@ -385,9 +285,8 @@ class ConversingCopier final : public api::KeyCopier {
   std::size_t counted_ = 0;  // So many of those bytes are of whole replies.
   std::size_t from_ = 0;
   std::size_t to_ = 0;
-  std::deque<PagedKey> paged_;
-  std::list<CopiedSequence> sequences_;
-  std::size_t page_bytes_ = 0;
+  std::list<std::unique_ptr<KeyCopy>> copies_;
+  std::size_t plain_writes_ = 0;
   std::size_t width_ = kKeysOfAFirstRound;
   Outcome result_;
   std::optional<Outcome> outcome_;

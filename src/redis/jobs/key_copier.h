@@ -3,8 +3,7 @@
 // client.
 //
 //     1  GETRANGE, PEXPIRETIME and TYPE of each key    a small string is then written, or a DEL
-//     2  a page of each other key, and the TTLs of its fields, until all are written
-//     3  the rounds of the lists and streams (copied_sequence.h)
+//     2  the rounds of the other keys side by side (key_copy.h), until all are written
 
 #pragma once
 
