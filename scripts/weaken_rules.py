@@ -1,4 +1,4 @@
-"""Checks the tests of expiry, deletion, ordering, failover and moves: a weakened rule must fail one.
+"""Checks the tests of expiry, deletion, order, failover and moves: a weakened rule must fail one.
 
     scripts/weaken-rules [NAME...]      all rules, or the named ones
 

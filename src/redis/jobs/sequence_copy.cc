@@ -94,7 +94,7 @@ class SequenceCopy final : public KeyCopy, private resp::ReadingRounds {
   // A home runs no write twice, and a reading between homes needs no reply to one.
   void Write(resp::CommandWords words, ByteView /*error_of_repeat*/, TakeReply /*take*/) override {
     std::size_t bytes = 0;
-    for (const Bytes& word : words) bytes += word.size() + sizeof word;
+    for (const Bytes& word : words) bytes += word.size() + sizeof(Bytes);
     const bool joins = words[0] == "XADD" && bytes <= kBytesOfACopyingMulti;
     if (!joins || queued_ == kEntriesOfACopyingMulti || queued_bytes_ > kBytesOfACopyingMulti)
       EndTransaction();
