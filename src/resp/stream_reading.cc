@@ -75,7 +75,8 @@ class StreamReading final : public SequenceReading {
         &StreamReading::AskGroups, &StreamReading::AskPending, &StreamReading::AskHeader,
         &StreamReading::AskEntries, &StreamReading::Finish};
     for (; stage_ < std::size(kStages); ++stage_) {
-      if ((this->*kStages[stage_])()) return true;
+      const auto ask = kStages[stage_];  // UBSan of g++ 12 misreads an index within the call.
+      if ((this->*ask)()) return true;
     }
     return false;
   }
