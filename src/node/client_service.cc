@@ -254,6 +254,11 @@ void ClientService::Admit(Moment now, Waiting&& waiting, api::KeyCommand&& comma
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
   KeyRequest& request = std::get<KeyRequest>(resolved);
+  if (!left && !api::HasHomeTicket(request.command)) {
+    const auto refusal =
+        ObjectionToLeftNamespace(ring_, request.row.space, request.row.key, request.options());
+    if (refusal) return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
+  }
   const bool is_nearest = api::IsNearestRead(request.command);
   if ((is_nearest || api::CanChangeData(request.command)) && !api::HasHomeTicket(request.command)) {
     waiting.noted = own_writes_.Begin(request.partition, SlotOf(request.row.key), !is_nearest,
@@ -499,6 +504,7 @@ void ClientService::EndForwarded(Moment now) {
 }
 
 bool ClientService::HasRequestBefore(std::uint64_t view) const {
+  if (homes_.requests().AwaitsLeftNamespace()) return true;
   return std::ranges::any_of(requests_, [view](const auto& request) {
     return request.second.view != 0 && request.second.view < view;
   });

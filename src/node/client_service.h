@@ -115,7 +115,8 @@ class ClientService final : public local::Part {
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   HomeService& homes() { return homes_; }
   ChangeTracker& tracker() { return tracker_; }
-  // Whether a request on merged data that came in an earlier view has yet to end.
+  // Whether a request that came in an earlier view has yet to end. Of those to homes, only the ones
+  // to a namespace that is about to be removed count.
   bool HasRequestBefore(std::uint64_t view) const;
   HeardWrites& heard_writes() { return heard_writes_; }
   void FollowView(Moment now) override;

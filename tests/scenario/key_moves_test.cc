@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "api/home_program.h"
 #include "api/program.h"
 #include "redis/program.h"
 #include "support/divided_system.h"
@@ -77,6 +78,33 @@ TEST_F(KeyMovesTest, AWholeDatabaseMovesBothWays) {
     division.merges_rest = merges;
     Move(division);
     EXPECT_EQ(ReadAllTypes(3), before);
+  }
+}
+
+TEST_F(KeyMovesTest, NothingIsSentToAHomeThatIsAboutToBeRemoved) {
+  Edit({Usual().prefixes, true, topology::Merge::kLoose});
+  ASSERT_TRUE(RunUntil([this] { return Present(3).committed_moves == 1; }));
+  const Instant began = s_.now();
+  const api::Transact step =
+      api::HomeStepOf("app", *api::ProgramOf({.commands = {{"INCR", "id"}}}), true, "id");
+  EXPECT_THAT(s_.Ask(Scenario::Node(3, 1), api::KeyCommand(api::WriteCommand(step))).message,
+              HasSubstr("wrong namespace"));
+  EXPECT_LT(s_.now() - began, kOneWay);
+}
+
+// The request is repeated every second, and the rest of the move takes less than that.
+TEST_F(KeyMovesTest, AHomeIsNotRemovedBeforeItsRequestsAreAnswered) {
+  s_.cluster().network().SetQuality({}, {kOneWay / 40, kOneWay / 40});
+  const std::shared_ptr<RedisConnection> client = Connect(3);
+  for (int quarter = 0; quarter < 4; ++quarter) {
+    s_.Crash(Scenario::Gateway(3));
+    const auto replies = Begin(*client, {{"INCR", "id"}});
+    Edit({Usual().prefixes, true, topology::Merge::kLoose});
+    s_.RunFor(std::chrono::milliseconds(1000 + 250 * quarter));
+    s_.Restart(Scenario::Gateway(3));
+    ASSERT_TRUE(AwaitEnd() && RunUntil([&] { return !replies->empty(); }));
+    EXPECT_THAT(*replies, ElementsAre(':' + std::to_string(quarter + 1) + "\r\n"));
+    Move(Usual());
   }
 }
 

@@ -44,6 +44,10 @@ TEST(MoveSwarmTest, NothingIsLostDoubledOrBroughtBack) {
   EXPECT_GE(with_moves, 5U);
 }
 
+TEST(MoveSwarmTest, ACommandThatMeetsTheRemovalOfItsHomeIsRoutedAnew) {
+  EXPECT_THAT(RunWithMoves(38000088).violations, testing::IsEmpty());
+}
+
 TEST(PlantedBugsInMovesTest, ChangesThatAreNotCopiedAreFound) {
   EXPECT_TRUE(IsFoundByMoves(Plant::kForgetChanges, 1));
 }

@@ -9,6 +9,7 @@
 #include "base/namespace_refusals.h"
 #include "local/messages/home_messages.h"
 #include "node/home_backups/backup_run.h"
+#include "node/requests/key_routes.h"
 
 namespace meridian::node {
 namespace {
@@ -61,6 +62,17 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
   return std::nullopt;
 }
 
+std::optional<api::ClientAnswer> HomeRequests::ObjectionOfMove(const Request& request) const {
+  if (request.clients.empty()) return std::nullopt;
+  return ObjectionToLeftNamespace(ring_, request.space, request.step.key, request.step.options);
+}
+
+bool HomeRequests::AwaitsLeftNamespace() const {
+  return std::ranges::any_of(requests_, [this](const auto& request) {
+    return ObjectionOfMove(request.second).has_value();
+  });
+}
+
 void HomeRequests::Begin(Moment now, RequestTag tag, api::Transact step) {
   const topology::Namespace* const space = ring_.topology().FindNamespace(step.space);
   if (const auto objection = ObjectionTo(space))
@@ -106,6 +118,8 @@ void HomeRequests::Try(Moment now, RequestMap::iterator at) {
   if (auto objection = ObjectionTo(space)) {
     return Fail(now, at, *std::move(objection), request.tries != 0);
   }
+  if (auto objection = request.tries == 0 ? ObjectionOfMove(request) : std::nullopt)
+    return Fail(now, at, *std::move(objection), false);
   repeated_ += request.tries == 0 ? 0 : 1;
   request.step.space = space->name;
   request.try_at = kNever;

@@ -67,6 +67,9 @@ class HomeRequests {
   Instant NextDeadline() const;
   void Describe(Moment now, api::Report& report) const;
 
+  // Whether a client waits for a namespace that a move is about to remove. Only the receipts there
+  // can tell whether its request has run.
+  bool AwaitsLeftNamespace() const;
   // This includes receipts that have to be settled before the process ends.
   std::size_t waiting() const;
 
@@ -102,6 +105,7 @@ class HomeRequests {
   };
 
   std::optional<api::ClientAnswer> ObjectionTo(const topology::Namespace* space) const;
+  std::optional<api::ClientAnswer> ObjectionOfMove(const Request& request) const;
   void Add(Moment now, std::vector<ClientStep> clients, api::Transact step, NamespaceId space);
   void Try(Moment now, RequestMap::iterator at);
   // Returns false if the request may still find its home, or may have run.

@@ -113,6 +113,7 @@ class HomeService {
   void Describe(Moment now, api::Report& report) const;
 
   HomeRequests& requests() { return requests_; }
+  const HomeRequests& requests() const { return requests_; }
   HomeLogs& logs() { return *logs_; }
   const AwaitedDatabases& awaited() const { return awaited_; }
   WatchedKeys& watched() { return watched_; }

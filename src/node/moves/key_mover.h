@@ -124,7 +124,7 @@ class KeyMover final : public local::Part {
   bool is_tracking_ = false;
   std::map<ProcessId, std::uint64_t> trackings_;
   std::set<local::ChangedKey> changed_;
-  std::size_t copying_ = 0;  // The job has so many from the front of those.
+  std::vector<local::ChangedKey> copying_;  // The job has these, which stay there until it ends.
   // These changed during the first copy. They wait for its end, so that a busy key is copied once.
   std::set<local::ChangedKey> deferred_;
 

@@ -182,12 +182,8 @@ void KeyMover::EndJob(Moment now, MoveClient::Outcome outcome) {
   failure_.clear();
   if (copied_ != Copied::kAll) progressed_at_ = now.monotonic;
   if (steps_.front() != Step::kCopyChanged) return EndPage(now, std::move(outcome));
-  // No report is taken during a job, and another term ends it, so these are still its keys.
-  MERIDIAN_CHECK(!changed_.empty());
-  const std::vector<local::ChangedKey> copied = KeysOfNextJob(ring_, changed_);
-  MERIDIAN_CHECK(copied.size() == copying_);
-  for (const local::ChangedKey& one : copied) changed_.erase(one);
-  keys_ += copying_;
+  // No report is taken during a job, so none of its keys has been noted again.
+  for (const local::ChangedKey& one : copying_) keys_ += changed_.erase(one);
   bytes_ += outcome.bytes;
 }
 
@@ -244,8 +240,9 @@ void KeyMover::CopyChanged(Moment now) {
   if (changed_.empty()) return EndStep(now);
   const auto way = WayOfChangedKey(ring_, *changed_.begin());
   std::vector<Bytes> keys;
-  for (local::ChangedKey& one : KeysOfNextJob(ring_, changed_)) keys.push_back(std::move(one.key));
-  copying_ = keys.size();
+  copying_ = KeysOfNextJob(ring_, changed_);
+  keys.reserve(copying_.size());
+  for (const local::ChangedKey& one : copying_) keys.push_back(one.key);
   client_.Copy(now, way.first, way.second, std::move(keys));
 }
 

@@ -1,5 +1,6 @@
 #include "node/requests/key_routes.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace meridian::node {
@@ -9,6 +10,17 @@ std::optional<api::ClientAnswer> ObjectionToMoveTerm(const topology::Ring& ring,
   const std::optional<topology::KeyMove>& move = ring.topology().key_move;
   if (options.move_term == 0 || (move && move->term == options.move_term)) return std::nullopt;
   return api::Refused(api::Status::kBadRequest, "the move is in another term here");
+}
+
+std::optional<api::ClientAnswer> ObjectionToLeftNamespace(const topology::Ring& ring,
+                                                          NamespaceId space, ByteView key,
+                                                          const api::RequestOptions& options) {
+  const DatabaseRouting* const routing = ring.routing().Of(space);
+  if (routing == nullptr || options.move_term != 0 || routing->coming ||
+      std::ranges::binary_search(routing->servers, space)) {
+    return std::nullopt;
+  }
+  return api::Refused(api::Status::kBadRequest, routing->WhyNotIn(space, key));
 }
 
 std::optional<api::ClientAnswer> ObjectionToRoute(const topology::Ring& ring, NamespaceId space,

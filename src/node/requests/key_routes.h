@@ -15,6 +15,12 @@ namespace meridian::node {
 std::optional<api::ClientAnswer> ObjectionToMoveTerm(const topology::Ring& ring,
                                                      const api::RequestOptions& options);
 
+// Refuses a client's request to a namespace that a move has left without keys. The client's own
+// node judges this, because that namespace may be removed before the request is answered.
+std::optional<api::ClientAnswer> ObjectionToLeftNamespace(const topology::Ring& ring,
+                                                          NamespaceId space, ByteView key,
+                                                          const api::RequestOptions& options);
+
 // Clients use only the namespace that serves the key, and a move writes only to the others.
 std::optional<api::ClientAnswer> ObjectionToRoute(const topology::Ring& ring, NamespaceId space,
                                                   ByteView key, const api::RequestOptions& options,

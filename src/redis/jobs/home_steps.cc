@@ -220,8 +220,10 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
     const api::ClientAnswer unread{
         .status = failure.status,
         .message = failure.maybe ? std::string(api::CauseIn(failure.message)) : failure.message};
-    // A reply that is too large is the first unit's. The others have not run.
-    const bool is_of_first = failure.status == api::Status::kTooLarge && !failure.maybe;
+    // A reply that is too large is the first unit's, and so is a wrong route. The others have not
+    // run, and are sent again.
+    const bool is_of_first = !failure.maybe && (failure.status == api::Status::kTooLarge ||
+                                                MisroutingIn(failure.message) != Misrouting::kNone);
     for (std::size_t place = 0; place < (is_of_first ? 1 : writes.size()); ++place) {
       api::ClientAnswer own = writes[place] ? failure : unread;
       if (place == 0 && may_have_popped) api::MarkPerhapsDone(own);
