@@ -369,12 +369,14 @@ void Process::WatchFromOutside() {
   outside_watch_->Start();
 }
 
-// What /status and /metrics tell of every process: its protocol, and when its certificates end.
+// What /status and /metrics tell of every process: its protocol, how busy it is, and when its
+// certificates end.
 void Process::AddFacts(io::HttpExtras& extras) {
   extras.status = [this, others = std::move(extras.status)] {
     nlohmann::json status = others ? nlohmann::json::parse(others()) : nlohmann::json::object();
     status["version"] = MERIDIAN_VERSION;
     status["protocol"] = speaks_;
+    status["busy_percent"] = sampler_.load().percent();
     const std::string why_cut_off = outside_watch_ ? outside_watch_->WhyCutOff() : "";
     if (!why_cut_off.empty()) status["why_cut_off"] = why_cut_off;
     if (security_.credentials) {
@@ -395,6 +397,12 @@ void Process::AddFacts(io::HttpExtras& extras) {
                            "What this process's wall clock shows.",
                            {},
                            Milliseconds(io::Now().wall.time_since_epoch()),
+                           api::kMilliseconds});
+    set.metrics.push_back({api::MetricKind::kCounter,
+                           "meridian_deciding_thread_cpu_seconds_total",
+                           "CPU time of the thread that executes this process's requests.",
+                           {},
+                           Milliseconds(sampler_.load().used()),
                            api::kMilliseconds});
     if (!security_.credentials) return set;
     add("meridian_certificate_end_timestamp_seconds",

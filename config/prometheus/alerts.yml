@@ -359,3 +359,13 @@ groups:
             Redis commands in {{ $labels.region }} are refused at a limit, which their library may
             hide.
           runbook: docs/limits.md
+
+      - alert: MeridianDecidingThreadBusy
+        expr: rate(meridian_deciding_thread_cpu_seconds_total[5m]) > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The deciding thread of {{ $labels.process }} is {{ $value | humanizePercentage }} busy,
+            and more cores do not make it faster.
+          runbook: docs/sizing.md

@@ -574,3 +574,22 @@ tests:
               summary: Redis commands in us-east are refused at a limit, which their library may hide.
               runbook: docs/limits.md
       - {alertname: MeridianCommandsOverLimit, eval_time: 20m}
+
+  # One node uses 54 s of each minute for twenty minutes, and the other 42 s.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_deciding_thread_cpu_seconds_total{region="us-east",process="us-east-1"}'
+        values: 0+54x20 1080x10
+      - series: 'meridian_deciding_thread_cpu_seconds_total{region="us-east",process="us-east-2"}'
+        values: 0+42x30
+    alert_rule_test:
+      - {alertname: MeridianDecidingThreadBusy, eval_time: 9m}
+      - alertname: MeridianDecidingThreadBusy
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: >-
+                The deciding thread of us-east-1 is 90% busy, and more cores do not make it faster.
+              runbook: docs/sizing.md
+      - {alertname: MeridianDecidingThreadBusy, eval_time: 25m}

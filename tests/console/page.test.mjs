@@ -71,6 +71,16 @@ await test("lists the slowest commands of all nodes as text, and names the nodes
   await fits(browser, "slow");
 });
 
+await test("shows how busy the deciding thread of each node is, if the node tells", async () => {
+  const system = wellSystem();
+  find(system, "us-east-1").status.busy_percent = 93;
+  find(system, "us-east-2").status.busy_percent = 4;
+  await open(system);
+  assert.deepEqual(await texts("#region-us-east tbody tr > :nth-child(4)"), ["93 %", "4 %", "–"]);
+  assert.deepEqual(await texts("#region-us-east tbody .warn"), ["93 %"]);
+  await fits(browser, "busy");
+});
+
 await test("plots regions, or the nodes of one", async () => {
   const system = wellSystem();
   silence(find(system, "eu-west-2"));

@@ -37,7 +37,9 @@ void HistorySampler::ScheduleTick() {
   timer_.async_wait([this](const boost::system::error_code& error) {
     if (error) return;
     ScheduleTick();
-    history_.Tick(Now());
+    const Moment now = Now();
+    history_.Tick(now);
+    load_.Sample(now.monotonic, std::chrono::floor<Duration>(ThreadTime()));
     if (!gateway_) return;
     gateway_(api::EncodeCommand(api::GetStatus{}),
              [&history = history_](const Bytes& answer) { AddLagFromStatus(answer, history); });

@@ -1,4 +1,5 @@
-// Ticks a History every two seconds, and at a gateway samples the replication lag into it.
+// Ticks a History every two seconds, and at a gateway samples the replication lag into it. It also
+// measures how busy the loop's thread is.
 
 #pragma once
 
@@ -7,6 +8,7 @@
 #include <utility>
 
 #include "io/history/history.h"
+#include "io/history/thread_load.h"
 #include "io/loop/transport.h"
 
 namespace meridian::io {
@@ -17,6 +19,7 @@ class HistorySampler {
 
   // `gateway` is asked for its status at each tick.
   void SampleLagOf(Serve gateway) { gateway_ = std::move(gateway); }
+  const ThreadLoad& load() const { return load_; }
 
  private:
   void ScheduleTick();
@@ -24,6 +27,7 @@ class HistorySampler {
   History& history_;
   boost::asio::steady_timer timer_;
   Serve gateway_;
+  ThreadLoad load_;
 };
 
 }  // namespace meridian::io

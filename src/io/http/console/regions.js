@@ -4,6 +4,8 @@ import { make, table } from "./dom.js";
 import { bytes, count, duration, list, plural } from "./format.js";
 import { comparisonsOf } from "./model.js";
 
+const BUSY_PERCENT = 80; // The alert MeridianDecidingThreadBusy begins there too.
+
 function stateOf({ status, silent, refused, name }, peers) {
   if (refused) return ["error", "warn"];
   if (!status) {
@@ -24,10 +26,17 @@ function hintsOf({ status }) {
   return status?.hints?.rows ? [count(status.hints.rows), "warn"] : status ? "0" : "–";
 }
 
+// A node of an earlier release does not tell this.
+function busyOf({ status }) {
+  const percent = status?.busy_percent;
+  if (percent === undefined) return "–";
+  return percent >= BUSY_PERCENT ? [`${percent} %`, "warn"] : `${percent} %`;
+}
+
 function ringOf(region) {
   const most = Math.max(1, ...region.nodes.map(({ status }) => status?.partitions ?? 0));
-  return table(["Node", "State", "Partitions", "Pending", "Hints"], region.nodes.map((node) => [
-    node.name, stateOf(node, region.nodes), partitionsOf(node, most),
+  return table(["Node", "State", "Partitions", "Busy", "Pending", "Hints"], region.nodes.map((node) => [
+    node.name, stateOf(node, region.nodes), partitionsOf(node, most), busyOf(node),
     node.status ? count(node.status.requests_waiting) : "–", hintsOf(node),
   ]));
 }
