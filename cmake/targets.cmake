@@ -4,7 +4,7 @@
 # runs through is optimised across its files as well, for meridiand; gateways, tests and tools link the same
 # objects as they are (compile_options.cmake).
 set(MERIDIAN_SERVING base crdt types topology api local wan node redis io)
-set(MERIDIAN_PUT_PATH base crdt types api redis local node)
+set(MERIDIAN_PUT_PATH base crdt types topology api redis local node)
 # Under the sanitizers optimising these takes longer than it saves their tests; under ThreadSanitizer,
 # where no seeds run, all of them.
 set(MERIDIAN_PLAIN_DEBUG redis io client cli)

@@ -51,7 +51,7 @@ RESTRICTED_INCLUDES = [
      ["io"], "the operating system is called from src/io only"),
     (r"filesystem|fstream", ["io"], "files are read and written in src/io only"),
     (r"random", ["io"], "take a Random& (base/random.h)"),
-    (r"unordered_(map|set)", ["io"], "use std::map or a sorted vector: the order must not leak"),
+    (r"unordered_(map|set)", ["io", "base/id_table.h"], "use std::map or a sorted vector: the order must not leak"),
     (r"yaml-cpp/.*", ["topology"], "topology text is read in src/topology"),
     (r"nlohmann/.*", ["local", "wan", "node", "io", "cli"], "JSON is for local, wan, node, io and cli"),
     (r"CLI/.*", ["cli"], "command lines are for apps and cli"),
@@ -59,6 +59,9 @@ RESTRICTED_INCLUDES = [
     (r"sodium(\.h|/.*)", ["base/base64url.cc"], "use the functions of base/base64url.h"),
     (r"xxhash\.h", ["base/hash.cc"], "use TokenOf and HashOf of base/hash.h"),
 ]
+
+# This hash table never lists its records, so its order cannot leak.
+UNLISTED_TABLE = "src/base/id_table.h"
 
 # Calls that make a run differ from the next: pattern, what to do instead.
 BANNED_CALLS = [
@@ -340,6 +343,8 @@ def banned_calls(file):
     if any(file.path.startswith(place + "/") for place in CALLS_ALLOWED):
         return
     for pattern, instead in BANNED_CALLS:
+        if file.path == UNLISTED_TABLE and "unordered" in pattern:
+            continue
         for match in re.finditer(pattern, file.code):
             start = file.code.rfind("\n", 0, match.start()) + 1
             if file.code[start:].lstrip().startswith("#"):
@@ -384,7 +389,7 @@ HANDLER_HEAD = re.compile(r"\b(?:Slot|OpenKey)&")
 BEYOND_A_HANDLER = re.compile(r"\bapi::\w+|\b(?:Call|function)\b")
 # They carry the requests of jobs to the node, and the answers back.
 JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.", "src/redis/conversation_messages.",
-               "src/redis/conversation_requests.")
+               "src/redis/conversation_requests.", "src/redis/call_queue.")
 
 
 def straight_handlers(file):

@@ -169,8 +169,8 @@ WEAKENINGS = {
     "no-empty-rerun": of_offer("voter_round.cc", "declined_.size() == peers_asked_", "true"),
     "unchecked-no-op": of_offer("sequencer.cc", "Confirm(now, Phase::kValidating)", "Answer()"),
     "written-keys": of_offer(
-        "sequencer_barrier.cc", "at != context_.orders.end()",
-        "at != context_.orders.end() && at->second.order.may_write"
+        "sequencer_barrier.cc", "pending != nullptr",
+        "pending != nullptr && pending->order.may_write"
     ),
     "unchecked-parked": of_offer(
         "sequencer_barrier.cc", "slots.push_back(SlotOfToken({token}));", ""

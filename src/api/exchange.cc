@@ -4,8 +4,12 @@
 
 namespace meridian::api {
 
-std::shared_ptr<Exchange> ExchangeOf(Command command, std::size_t payload_bytes) {
-  return std::make_shared<Exchange>(Exchange{std::move(command), payload_bytes});
+std::shared_ptr<Exchange> ExchangeOf(Command&& command, std::size_t payload_bytes) {
+  return std::make_shared<Exchange>(std::move(command), payload_bytes);
+}
+
+std::shared_ptr<Exchange> ExchangeOf(const Command& command, std::size_t payload_bytes) {
+  return std::make_shared<Exchange>(command, payload_bytes);
 }
 
 Result<Command> TakeCommand(Request& request) {

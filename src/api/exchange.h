@@ -30,7 +30,8 @@ struct Exchange {
 };
 
 // `payload_bytes` is about the size of the keys and values in the command.
-std::shared_ptr<Exchange> ExchangeOf(Command command, std::size_t payload_bytes = 0);
+std::shared_ptr<Exchange> ExchangeOf(Command&& command, std::size_t payload_bytes = 0);
+std::shared_ptr<Exchange> ExchangeOf(const Command& command, std::size_t payload_bytes = 0);
 
 // These two move the struct out of the exchange, or decode the body.
 Result<Command> TakeCommand(Request& request);

@@ -116,10 +116,11 @@ Bytes EncodeResult(const ProgramResult& result) {
   return out;
 }
 
-ProgramResult ResultIn(ClientAnswer answer) {
+ProgramResult TakeResult(ClientAnswer& answer) {
   if (answer.result) return *std::move(answer.result);
   auto decoded = Decode<std::pair<std::vector<std::uint64_t>, std::vector<Bytes>>>(
       answer.values.empty() ? ByteView() : answer.values[0]);
+  answer.values.clear();
   if (!decoded) return {};
   ProgramResult result{std::move(decoded->first), std::move(decoded->second)};
   const auto messages = std::ranges::partition_point(
@@ -128,6 +129,10 @@ ProgramResult ResultIn(ClientAnswer answer) {
     result.messages.push_back(at->substr(1));
   result.replies.erase(messages, result.replies.end());
   return result;
+}
+
+ProgramResult ResultIn(ClientAnswer answer) {
+  return TakeResult(answer);
 }
 
 std::optional<std::size_t> RoomWantedBy(const ClientAnswer& answer) {

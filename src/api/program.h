@@ -109,7 +109,8 @@ struct ProgramResult {
 };
 
 Bytes EncodeResult(const ProgramResult& result);
-// A damaged answer gives an empty result.
+// A damaged answer gives an empty result. The first leaves the answer without one.
+ProgramResult TakeResult(ClientAnswer& answer);
 ProgramResult ResultIn(ClientAnswer answer);
 
 std::optional<std::size_t> RoomWantedBy(const ClientAnswer& answer);

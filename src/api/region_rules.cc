@@ -7,20 +7,20 @@ namespace meridian::api {
 
 std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
                                             const topology::Namespace& space, Access access) {
-  const std::string region = "region " + ring.region().name;
+  const auto region = [&] { return "region " + ring.region().name; };
   if (ring.removed() != Epoch{}) {
-    return Refused(Status::kUnavailable, region + " was removed from the system at epoch " +
+    return Refused(Status::kUnavailable, region() + " was removed from the system at epoch " +
                                              std::to_string(ring.removed().value) +
                                              "; ask another region");
   }
   if (access.reads && ring.IsJoining(space.placement)) {
     return Refused(Status::kUnavailable,
-                   region + " does not hold all of namespace '" + space.name +
+                   region() + " does not hold all of namespace '" + space.name +
                        "' yet: it is bootstrapping; ask another region until then");
   }
   if (access.writes && ring.region().state == topology::RegionState::kLeaving) {
     return Refused(Status::kUnavailable,
-                   region + " is leaving and takes no writes; write to another region");
+                   region() + " is leaving and takes no writes; write to another region");
   }
   return std::nullopt;
 }

@@ -19,7 +19,7 @@ namespace {
 constexpr std::int64_t kIncrementMax = std::int64_t{1} << 53;  // what JSON has exactly everywhere
 constexpr std::size_t kElementOverhead = 3;  // what FieldElement puts around a name
 
-std::optional<ClientAnswer> KeySizeObjection(std::size_t allowed, const Bytes& key) {
+std::optional<ClientAnswer> KeySizeObjection(std::size_t allowed, ByteView key) {
   if (key.size() <= allowed) return std::nullopt;
   return Refused(Status::kTooLarge, KeyTooLarge(key.size(), allowed));
 }
@@ -222,6 +222,13 @@ Objected HomeStepObjection(const topology::Ring& ring, const topology::Namespace
   return RegionObjection(ring, *space, {.reads = true});
 }
 
+Objected PlacementObjection(const topology::Ring& ring, const topology::Namespace& space) {
+  const topology::Placement* placement = ring.topology().FindPlacement(space.placement);
+  if (placement->IsHome()) return OnlyForRedis(space.name);
+  if (placement->IsServedIn(ring.self().region)) return std::nullopt;
+  return NotHeldHere(ring, space);
+}
+
 bool ReadsARange(const KeyCommand& command) {
   const auto* const read = std::get_if<ReadCommand>(&command);
   return read != nullptr &&
@@ -318,10 +325,14 @@ std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring,
   if (space == nullptr) {
     return Refused(Status::kBadRequest, MissingNamespace(topology, space_name));
   }
-  const topology::Placement* placement = topology.FindPlacement(space->placement);
-  if (placement->IsHome()) return OnlyForRedis(space_name);
-  if (placement->IsServedIn(ring.self().region)) return std::nullopt;
-  return NotHeldHere(ring, *space);
+  return PlacementObjection(ring, *space);
+}
+
+std::optional<ClientAnswer> ReadObjection(const topology::Ring& ring,
+                                          const topology::Namespace& space, ByteView key) {
+  if (auto objection = KeySizeObjection(kLargestKeyBytes, key)) return objection;
+  if (auto objection = PlacementObjection(ring, space)) return objection;
+  return RegionObjection(ring, space, {.reads = true});
 }
 
 std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyCommand& command) {
@@ -335,7 +346,9 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   if (auto objection = ElementObjection(command)) return objection;
   const topology::Namespace* space = topology.FindNamespace(on.space);
   if (HasHomeTicket(command)) return HomeStepObjection(ring, space);
-  if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
+  if (space == nullptr) return KeyObjection(ring, on.space, on.key);
+  if (auto objection = KeySizeObjection(kLargestKeyBytes, on.key)) return objection;
+  if (auto objection = PlacementObjection(ring, *space)) return objection;
   if (space->grow_only && GoesDown(command)) {
     return Refused(
         Status::kBadRequest,
@@ -349,12 +362,13 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
                        "and write it with the context you get");
   }
   if (auto objection = RegionObjection(ring, *space, AccessOf(command))) return objection;
-  const std::uint32_t copies =
-      topology.FindPlacement(space->placement)->replicas.at(ring.self().region);
-  if (on.options.replicas > copies) {
+  const auto copies = [&] {
+    return topology.FindPlacement(space->placement)->replicas.at(ring.self().region);
+  };
+  if (on.options.replicas != 0 && on.options.replicas > copies()) {
     return Refused(Status::kBadRequest, "asked for " + std::to_string(on.options.replicas) +
                                             " replicas, but a region has " +
-                                            std::to_string(copies) + " of this namespace");
+                                            std::to_string(copies()) + " of this namespace");
   }
   if (IsAtGlobalQuorum(*space, command)) return GlobalQuorumObjection(ring, *space, command);
   if (on.options.level == Level::kEachQuorum && ReadsARange(command)) {

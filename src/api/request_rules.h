@@ -34,6 +34,9 @@ std::optional<ClientAnswer> KeyObjection(const topology::Ring& ring, const std::
                                          const Bytes& key);
 // With a namespace, which has to be held in this region.
 std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring, const std::string& space);
+// With reading that key at the usual level.
+std::optional<ClientAnswer> ReadObjection(const topology::Ring& ring,
+                                          const topology::Namespace& space, ByteView key);
 // With a page of so many entries.
 std::optional<ClientAnswer> PageObjection(std::uint32_t limit);
 // With anything in a read or a write.

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <array>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -11,11 +12,21 @@
 
 namespace meridian {
 
+// Requires room for the number, and returns where that ends.
 template <std::unsigned_integral Number>
-void AppendBigEndian(Bytes& out, Number number) {
-  for (std::size_t i = sizeof(Number); i-- > 0;) {
-    out.push_back(static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * i)));
-  }
+char* WriteBigEndian(char* out, Number number) {
+#pragma GCC unroll 8
+  for (std::size_t i = 0; i < sizeof(Number); ++i)
+    out[sizeof(Number) - 1 - i] = static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * i));
+  return out + sizeof(Number);
+}
+
+template <std::unsigned_integral... Numbers>
+void AppendBigEndian(Bytes& out, Numbers... numbers) {
+  std::array<char, (sizeof(Numbers) + ...)> bytes{};
+  char* end = bytes.data();
+  ((end = WriteBigEndian(end, numbers)), ...);
+  out.append(bytes.data(), bytes.size());
 }
 
 // Reads from the front. Requires bytes.size() >= sizeof(Number).
@@ -23,6 +34,7 @@ template <std::unsigned_integral Number>
 Number ReadBigEndian(ByteView bytes) {
   MERIDIAN_CHECK(bytes.size() >= sizeof(Number));
   std::uint64_t number = 0;
+#pragma GCC unroll 8
   for (std::size_t i = 0; i < sizeof(Number); ++i) {
     number = (number << 8) | static_cast<std::uint8_t>(bytes[i]);
   }

@@ -73,6 +73,7 @@ class Writer : public cereal::OutputArchive<Writer> {
     out_.append(static_cast<const char*>(data), size);
   }
   void Varint(std::uint64_t number) {
+    if (number < 0x80) return out_.push_back(static_cast<char>(number));
     char buffer[10];
     std::size_t size = 0;
     for (; number >= 0x80; number >>= 7) buffer[size++] = static_cast<char>(number | 0x80);
@@ -96,15 +97,10 @@ class Reader : public cereal::InputArchive<Reader> {
   }
   ByteView Rest() { return Raw(in_.size()); }
   std::uint64_t Varint() {
-    std::uint64_t number = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-      const auto byte = static_cast<std::uint8_t>(Raw(1)[0]);
-      // Too large; or ended by a zero that adds nothing, a second form of a shorter number.
-      if ((shift == 63 && byte > 1) || (shift > 0 && byte == 0)) break;
-      number |= std::uint64_t{byte & 0x7fU} << shift;
-      if (byte < 0x80) return number;
-    }
-    throw Corrupt("number too long");
+    if (in_.empty() || static_cast<std::uint8_t>(in_.front()) >= 0x80) return LongVarint();
+    const auto number = static_cast<std::uint8_t>(in_.front());
+    in_.remove_prefix(1);
+    return number;
   }
   // A count of elements; each takes at least one byte, so more than what is left is a lie.
   std::uint64_t Count() {
@@ -115,6 +111,22 @@ class Reader : public cereal::InputArchive<Reader> {
   bool empty() const { return in_.empty(); }
 
  private:
+  std::uint64_t LongVarint() {
+    std::uint64_t number = 0;
+    std::size_t size = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+      if (size == in_.size()) throw Corrupt("cut short");
+      const auto byte = static_cast<std::uint8_t>(in_[size++]);
+      number |= std::uint64_t{byte & 0x7fU} << shift;
+      if (byte >= 0x80) continue;
+      // Too large; or ended by a zero that adds nothing, a second form of a shorter number.
+      if (byte == 0 || (shift == 63 && byte > 1)) break;
+      in_.remove_prefix(size);
+      return number;
+    }
+    throw Corrupt("number too long");
+  }
+
   ByteView in_;
 };
 

@@ -36,11 +36,11 @@ std::uint64_t BoundOf(std::size_t bucket) {
 
 Histogram::Histogram() : buckets_(kBuckets) {}
 
-void Histogram::Add(std::uint64_t value) {
-  ++buckets_[BucketOf(value)];
-  ++count_;
+void Histogram::Add(std::uint64_t value, std::uint64_t times) {
+  buckets_[BucketOf(value)] += times;
+  count_ += times;
   max_ = std::max(max_, value);
-  sum_ += static_cast<double>(value);
+  sum_ += static_cast<double>(value) * static_cast<double>(times);
 }
 
 void Histogram::Merge(const Histogram& other) {

@@ -18,7 +18,7 @@ class Histogram {
  public:
   Histogram();
 
-  void Add(std::uint64_t value);
+  void Add(std::uint64_t value, std::uint64_t times = 1);
   void Merge(const Histogram& other);
 
   std::uint64_t count() const { return count_; }

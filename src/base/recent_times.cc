@@ -11,9 +11,9 @@ void RecentTimes::Follow(Instant now) {
   began_ = now;
 }
 
-void RecentTimes::Add(Instant now, Duration took) {
+void RecentTimes::Add(Instant now, Duration took, std::uint64_t times) {
   Follow(now);
-  present_.Add(static_cast<std::uint64_t>(std::max<Duration::rep>(took.count(), 0)));
+  present_.Add(static_cast<std::uint64_t>(std::max<Duration::rep>(took.count(), 0)), times);
 }
 
 Duration RecentTimes::Percentile(Instant now, double percent) {

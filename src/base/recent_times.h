@@ -12,7 +12,7 @@ namespace meridian {
 
 class RecentTimes {
  public:
-  void Add(Instant now, Duration took);
+  void Add(Instant now, Duration took, std::uint64_t times = 1);
   Duration Percentile(Instant now, double percent);
 
  private:

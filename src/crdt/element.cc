@@ -1,4 +1,5 @@
 #include "crdt/element.h"
+#include <array>
 #include <charconv>
 #include <span>
 #include "base/big_endian.h"
@@ -19,9 +20,9 @@ char TagOf(Kind kind) {
 // Returns what follows the end of the field's name.
 std::optional<ByteView> BehindField(ByteView bytes) {
   for (std::size_t i = bytes.find('\0'); i != ByteView::npos; i = bytes.find('\0', i + 2)) {
-    const ByteView mark = bytes.substr(i, 2);
-    if (mark == kEndOfField) return bytes.substr(i + 2);
-    if (mark != kEscapedZero) break;
+    const char mark = i + 1 < bytes.size() ? bytes[i + 1] : '\0';
+    if (mark == kEndOfField.back()) return ByteView(bytes.begin() + i + 2, bytes.end());
+    if (mark != kEscapedZero.back()) break;
   }
   return std::nullopt;
 }
@@ -114,10 +115,14 @@ std::optional<Kind> KindOfLife(ByteView element) {
 }
 
 Kind KindOf(ByteView element) {
-  for (const KindTraits& row : std::span(kKindTraits).first(kKindCount)) {
-    if (element.starts_with(row.tag)) return row.kind;
-  }
-  return Kind::kRegister;
+  static constexpr auto kByTag = [] {
+    std::array<Kind, 256> kinds{};
+    kinds.fill(Kind::kRegister);
+    for (std::size_t place = kKindCount; place-- > 0;)
+      kinds[static_cast<std::uint8_t>(kKindTraits[place].tag)] = kKindTraits[place].kind;
+    return kinds;
+  }();
+  return element.empty() ? Kind::kRegister : kByTag[static_cast<std::uint8_t>(element.front())];
 }
 
 Bytes FirstOf(Kind kind) {
@@ -129,11 +134,10 @@ Bytes EndOf(Kind kind) {
 }
 
 Bytes EndOfElement(ByteView element) {
-  if (HasFields(KindOf(element))) {
-    // The end of a field's name is 00 01, and all that belongs to it begins with that.
-    return Bytes(element.substr(0, element.size() - 1)) + '\x02';
-  }
-  return Bytes(element) + '\0';
+  Bytes end(element);
+  // The end of a field's name is 00 01, and all that belongs to it begins with that.
+  HasFields(KindOf(element)) ? void(end.back() = '\x02') : end.push_back('\0');
+  return end;
 }
 
 std::optional<Bytes> ElementBefore(ByteView end) {

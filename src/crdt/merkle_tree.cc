@@ -23,7 +23,8 @@ std::uint64_t PrintUnder(std::uint64_t row_hash, const Version& version) {
   const std::size_t size = version.lineage == Lineage{} && !version.is_header ? 6 * 8 : 9 * 8;
   // Numbers byte by byte, so that every machine hashes the same.
   std::array<char, parts.size() * 8> bytes{};
-  for (std::size_t i = 0; i < size; ++i) {
+#pragma GCC unroll 72
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
     bytes[i] = static_cast<char>(parts[i / 8] >> (8 * (i % 8)));
   }
   return HashOf({bytes.data(), size}, row_hash);

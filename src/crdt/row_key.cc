@@ -14,12 +14,10 @@ Bytes StorageKey(const RowKey& key, Token token) {
   MERIDIAN_CHECK(key.key.size() <= RowKey::kKeyBytesMax);
   Bytes bytes;
   bytes.reserve(kHeader + key.key.size() + key.element.size());
-  AppendBigEndian(bytes, key.placement.value);
-  AppendBigEndian(bytes, token.value);
-  AppendBigEndian(bytes, key.space.value);
-  AppendBigEndian(bytes, static_cast<std::uint16_t>(key.key.size()));
+  AppendBigEndian(bytes, key.placement.value, token.value, key.space.value,
+                  static_cast<std::uint16_t>(key.key.size()));
   bytes += key.key;
-  bytes += key.element;
+  if (!key.element.empty()) bytes += key.element;
   return bytes;
 }
 

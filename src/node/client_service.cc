@@ -8,9 +8,9 @@
 #include "api/starting.h"
 #include "api/write_stall.h"
 #include "base/check.h"
-#include "base/cluster_slot.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
+#include "local/replica/slot_changes.h"
 #include "node/eviction/evictor.h"
 #include "node/requests/emptied_keys.h"
 #include "node/requests/key_routes.h"
@@ -21,11 +21,9 @@ namespace {
 constexpr int kRoundsOfATurn = 16;
 constexpr Duration kLookAgain = std::chrono::milliseconds(50);
 
-std::unique_ptr<api::KeyCommand> SpareOf(const KeyRequest& request) {
-  auto command = std::make_unique<api::KeyCommand>(request.command);
-  api::OnKeyOf(*command).key = request.row.key;
-  api::OnKeyOf(*command).element = request.row.element;
-  return command;
+Instant BeginByOf(const api::KeyCommand& command) {
+  const std::uint64_t begin_by_us = api::OnKeyOf(command).options.begin_by_us;
+  return begin_by_us == 0 ? kNever : PeerClock::Heard(begin_by_us);
 }
 
 }  // namespace
@@ -53,7 +51,7 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
           {options, ring, turn, log, coordinator, ordering, liveness, loading, forwarder_, tickets_,
            tracker_,
            [this](Moment now, const HomeOrigin& origin, api::KeyCommand command) {
-             Admit(now, {origin}, std::move(command), std::nullopt);
+             Admit(now, Open(origin, std::move(command)), std::nullopt);
            },
            [this](std::uint64_t id, api::ClientAnswer answer) { Finish(id, std::move(answer)); }}),
       evictor_(std::make_unique<Evictor>(
@@ -69,17 +67,35 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
 
 ClientService::~ClientService() = default;
 
-Instant ClientService::BeginByOf(const api::KeyCommand& command) {
-  const std::uint64_t begin_by_us = api::OnKeyOf(command).options.begin_by_us;
-  return begin_by_us == 0 ? kNever : PeerClock::Heard(begin_by_us);
+ClientService::Waiting& ClientService::Open(const Origin& origin, api::KeyCommand&& command) {
+  const std::uint64_t id = tickets_.Next();
+  return requests_.Add(id, id, origin, std::move(command));
 }
 
-bool ClientService::RefuseIfLate(Moment now, const Waiting& waiting) {
+void ClientService::Reject(const Waiting& waiting, const api::ClientAnswer& refusal) {
+  AnswerTo(waiting.origin, api::EncodeAnswer(refusal));
+  requests_.Erase(waiting.id);
+}
+
+bool ClientService::RejectIfLate(Moment now, Waiting& waiting) {
+  waiting.begin_by = BeginByOf(waiting.request.command);
   if (now.monotonic <= waiting.begin_by) return false;
-  RefuseTo(waiting.origin, api::Status::kUnavailable,
-           "the request reached this node after its sender had switched to another; nothing was "
-           "done");
+  Reject(waiting, Refused(api::Status::kUnavailable,
+                          "the request reached this node after its sender had switched to "
+                          "another; nothing was done"));
   return true;
+}
+
+bool ClientService::ResolveAgain(Waiting& waiting, api::KeyCommand&& command) {
+  waiting.request = KeyRequest{std::move(command)};
+  std::optional<api::ClientAnswer> refusal = Resolve(ring_, signer_, waiting.request);
+  if (refusal) Finish(waiting.id, *std::move(refusal));
+  return !refusal;
+}
+
+void ClientService::Renumber(Waiting& waiting) {
+  const std::uint64_t id = tickets_.Next();
+  requests_.Rename(std::exchange(waiting.id, id), id);
 }
 
 std::uint64_t ClientService::evicted_keys() const {
@@ -104,13 +120,13 @@ bool ClientService::IsSequencerOf(Moment now, crdt::PartitionKey partition) cons
   return list != nullptr && forwarder_.IsSequencer(now, *list, {});
 }
 
-void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
+void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand&& command,
                           std::shared_ptr<api::Exchange> exchange) {
   if (heard_writes_.has_homes()) RequireHeardEntries(command);
   if (homes_.Serve(now, tag, command)) return;
-  Waiting waiting{tag, BeginByOf(command)};
+  Waiting& waiting = Open(tag, std::move(command));
   waiting.exchange = std::move(exchange);
-  if (!RefuseIfLate(now, waiting)) Admit(now, std::move(waiting), std::move(command), std::nullopt);
+  if (!RejectIfLate(now, waiting)) Admit(now, waiting, std::nullopt);
 }
 
 void ClientService::ServeSteps(Moment now, RequestTag tag,
@@ -120,8 +136,8 @@ void ClientService::ServeSteps(Moment now, RequestTag tag,
   for (const std::shared_ptr<api::Exchange>& part : whole->parts) {
     MERIDIAN_CHECK(std::holds_alternative<api::KeyCommand>(part->command));
     auto& step = std::get<api::KeyCommand>(part->command);
-    Waiting waiting{GroupPart{group, part.get()}, BeginByOf(step)};
-    if (!RefuseIfLate(now, waiting)) Admit(now, std::move(waiting), std::move(step), std::nullopt);
+    Waiting& waiting = Open(GroupPart{group, part.get()}, std::move(step));
+    if (!RejectIfLate(now, waiting)) Admit(now, waiting, std::nullopt);
   }
   forwarder_.EndGathering(now, tickets_);
   EndForwarded(now);
@@ -179,9 +195,9 @@ void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) 
   api::RequestOptions options;
   options.timeout_ms = command.timeout_ms;
   const Instant deadline = now.monotonic + TimeoutOf(options);
-  const std::uint64_t id = tickets_.Next();
-  requests_.emplace(id, Waiting{tag, kNever, deadline});
-  lister_.Start(now, id, std::move(command), deadline);
+  Waiting& waiting = Open(tag, {});
+  waiting.deadline = deadline;
+  lister_.Start(now, waiting.id, std::move(command), deadline);
 }
 
 void ClientService::RunBatch(Moment now, RequestTag tag, api::Batch batch) {
@@ -206,15 +222,16 @@ void ClientService::RunBatch(Moment now, RequestTag tag, api::Batch batch) {
 void ClientService::BeginBatched(Moment now) {
   while (std::optional<Batches::Next> next = batches_.TakeNext()) {
     const BatchPlace place{next->batch, next->place};
-    Waiting waiting{place, BeginByOf(next->command)};
-    api::RequestOptions& options = api::OnKeyOf(next->command).options;
+    Waiting& waiting = Open(place, std::move(next->command));
+    api::RequestOptions& options = api::OnKeyOf(waiting.request.command).options;
     const auto left_ms = Milliseconds(TimeoutOf(options) - (now.monotonic - next->queued_at));
-    if (RefuseIfLate(now, waiting)) continue;
+    if (RejectIfLate(now, waiting)) continue;
     if (left_ms <= 0) {
-      RefuseTo(place, api::Status::kTimeout, "the reads before it took all the time; not begun");
+      Reject(waiting,
+             Refused(api::Status::kTimeout, "the reads before it took all the time; not begun"));
     } else {
       options.timeout_ms = static_cast<std::uint32_t>(left_ms);
-      Admit(now, std::move(waiting), std::move(next->command), std::nullopt);
+      Admit(now, waiting, std::nullopt);
     }
   }
 }
@@ -242,34 +259,31 @@ std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin
   return loading_.ObjectionTo(command);
 }
 
-void ClientService::Admit(Moment now, Waiting&& waiting, api::KeyCommand&& command,
-                          std::optional<Duration> left) {
-  if (const auto refusal = ObjectionTo(waiting.origin, command)) {
-    return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
-  }
+void ClientService::Admit(Moment now, Waiting& waiting, std::optional<Duration> left) {
+  KeyRequest& request = waiting.request;
+  if (const auto refusal = ObjectionTo(waiting.origin, request.command))
+    return Reject(waiting, *refusal);
   if (!ring_.Supports(Capability::kCommutingUpdates))
-    api::OnKeyOf(command).options.keeps_halves_apart = false;
-  auto resolved = Resolve(ring_, signer_, std::move(command));
-  if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) {
-    return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
-  }
-  KeyRequest& request = std::get<KeyRequest>(resolved);
-  if (!left && !api::HasHomeTicket(request.command)) {
+    api::OnKeyOf(request.command).options.keeps_halves_apart = false;
+  if (const auto refusal = Resolve(ring_, signer_, request)) return Reject(waiting, *refusal);
+  if (api::HasHomeTicket(request.command)) return Assign(now, waiting, left);
+  if (!left) {
     const auto refusal =
         ObjectionToLeftNamespace(ring_, request.row.space, request.row.key, request.options());
-    if (refusal) return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
+    if (refusal) return Reject(waiting, *refusal);
   }
   const bool is_nearest = api::IsNearestRead(request.command);
-  if ((is_nearest || api::CanChangeData(request.command)) && !api::HasHomeTicket(request.command)) {
-    waiting.noted = own_writes_.Begin(request.partition, SlotOf(request.row.key), !is_nearest,
-                                      api::WriteIn<api::Transact>(request.command) != nullptr);
-    if (is_nearest && TakeNearest(now, waiting, request, left)) return;
+  if (is_nearest || api::CanChangeData(request.command)) {
+    waiting.noted =
+        own_writes_.Begin(request.partition, local::SlotOfToken(request.token), !is_nearest,
+                          api::WriteIn<api::Transact>(request.command) != nullptr);
+    if (is_nearest && TakeNearest(now, waiting, left)) return;
   }
-  Assign(now, std::move(waiting), request, left);
+  Assign(now, waiting, left);
 }
 
-void ClientService::Assign(Moment now, Waiting&& waiting, KeyRequest& request,
-                           std::optional<Duration> left) {
+void ClientService::Assign(Moment now, Waiting& waiting, std::optional<Duration> left) {
+  const KeyRequest& request = waiting.request;
   const topology::PreferenceList& list = *request.list;
   const bool is_filling = coordinator_.IsIncomplete(request.partition);
   const bool is_sequenced = IsOrdered(request.command);
@@ -282,51 +296,49 @@ void ClientService::Assign(Moment now, Waiting&& waiting, KeyRequest& request,
   const bool is_listed = std::ranges::find(list.nodes, Self()) != list.nodes.end();
   // Until then ids repeat those of an earlier start, so nothing may be forwarded.
   if ((!may_run || is_sequenced) && !coordinator_.IsReady()) {
-    if (sender == nullptr)
-      return AnswerTo(waiting.origin, api::EncodeAnswer(api::StartingRefusal()));
-    return RefuseTo(waiting.origin, api::Status::kUnavailable,
-                    "a replica of the key is starting; try again");
+    if (sender == nullptr) return Reject(waiting, api::StartingRefusal());
+    return Reject(
+        waiting, Refused(api::Status::kUnavailable, "a replica of the key is starting; try again"));
   }
   // Who forwards to a fallback believes that no primary can be had.
   if (!is_filled_primary && left && (is_filling || !request.options().sloppy || !is_listed)) {
-    return RefuseTo(waiting.origin, api::Status::kUnavailable,
-                    is_filling ? "the replicas of the key are bootstrapping; try again"
-                               : "forwarded to a node that does not hold it");
+    return Reject(waiting,
+                  Refused(api::Status::kUnavailable,
+                          is_filling ? "the replicas of the key are bootstrapping; try again"
+                                     : "forwarded to a node that does not hold it"));
   }
   const bool runs = may_run || (left && !is_anothers);
-  if (runs && is_sequenced && !left) waiting.spare = SpareOf(request);
+  waiting.may_move_on = runs && is_sequenced && !left;
   if (runs) {
-    const auto refusal = OpenSessionOf(now, waiting, request);
-    if (refusal) return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
+    if (const auto refusal = OpenSessionOf(now, waiting)) return Reject(waiting, *refusal);
   }
   const Duration timeout = std::min(TimeoutOf(request.command), left.value_or(Duration::max()));
   waiting.deadline = now.monotonic + timeout;
   waiting.shown = ShownTo(request.command);
   if (waiting.view == 0 && !api::HasHomeTicket(request.command)) waiting.view = ring_.view();
-  const std::uint64_t id = tickets_.Next();
-  requests_.emplace_hint(requests_.end(), id, std::move(waiting));
-  runs ? Run(now, id, std::move(request)) : Forward(now, id, std::move(request), route);
+  runs ? Run(now, waiting) : Forward(now, waiting, route);
 }
 
 // Nobody may begin when the client has turned elsewhere.
-void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest&& request, Route route) {
-  const Waiting& waiting = requests_.at(id);
+void ClientService::Forward(Moment now, Waiting& waiting, Route route) {
   const Duration open = std::min(waiting.deadline, waiting.begin_by) - now.monotonic;
   route.attempt = waiting.terms.attempt;
-  forwarder_.Start(now, id, std::move(request), open, route);
+  forwarder_.Start(now, waiting.id, std::move(waiting.request), open, route);
   EndForwarded(now);
 }
 
-void ClientService::Run(Moment now, std::uint64_t id, KeyRequest&& request) {
-  Waiting& waiting = requests_.at(id);
+void ClientService::Run(Moment now, Waiting& waiting) {
+  const std::uint64_t id = waiting.id;
+  KeyRequest& request = waiting.request;
   // A step is judged with each key that it opens.
   if (api::WriteIn<api::Transact>(request.command) == nullptr) {
-    const auto refusal = ObjectionToRoute(ring_, request.row.space, request.row.key,
-                                          request.options(), api::CanChangeData(request.command));
-    if (refusal) return Finish(id, *refusal);
+    auto refusal = ObjectionToRoute(ring_, request.row.space, request.row.key, request.options(),
+                                    api::CanChangeData(request.command));
+    if (refusal) return Finish(id, *std::move(refusal));
   }
-  if (const auto refusal = RoomObjection(ring_, ShortageOf(request), request.command))
-    return Finish(id, *refusal);
+  request.shortage = ShortageFor(request, {options_.Room(), Self()}, liveness_);
+  if (auto refusal = RoomObjection(ring_, request.shortage, request.command))
+    return Finish(id, *std::move(refusal));
   if (api::CanChangeData(request.command) && FollowStall(now)) {
     return Finish(id, api::StallRefusal(ring_.topology().NameOf(ring_.self()),
                                         now.monotonic - stalled_since_));
@@ -343,9 +355,9 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest&& request) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
     RunHandedOn(now);
   } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
-    RunPaged(now, id, std::move(request));
+    RunPaged(now, waiting);
   } else if (waiting.lacks.empty()) {
-    RunOrdered(now, id, std::move(request));
+    RunOrdered(now, waiting);
   } else {
     Finish(id, NotYet(now, waiting));
   }
@@ -365,55 +377,58 @@ bool ClientService::FollowStall(Moment now) {
 
 void ClientService::RunHandedOn(Moment now) {
   for (RowRequests::HandedOn& one : rows_.TakeHandedOn()) {
-    const auto write = [&](api::KeyCommand& command) {
-      auto resolved = Resolve(ring_, signer_, std::move(command));
-      if (auto* const refusal = std::get_if<api::ClientAnswer>(&resolved))
-        return Finish(one.id, std::move(*refusal));
-      Assign(now, std::move(requests_.extract(one.id).mapped()), std::get<KeyRequest>(resolved),
-             std::nullopt);
+    Waiting& waiting = requests_.At(one.id);
+    const auto read = [&](KeyRequest& get) {
+      waiting.request = std::move(get);
+      RunPaged(now, waiting);
     };
-    std::visit(Overloaded{
-                   [&](KeyRequest& get) { RunPaged(now, one.id, std::move(get)); },
-                   write,
-                   [&](api::ClientAnswer& refusal) { Finish(one.id, std::move(refusal)); },
-               },
-               one.next);
+    const auto write = [&](api::KeyCommand& command) {
+      if (!ResolveAgain(waiting, std::move(command))) return;
+      Renumber(waiting);
+      Assign(now, waiting, std::nullopt);
+    };
+    std::visit(
+        Overloaded{
+            read,
+            write,
+            [&](api::ClientAnswer& refusal) { Finish(one.id, std::move(refusal)); },
+        },
+        one.next);
   }
 }
 
-void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest&& request) {
-  const Waiting& waiting = requests_.at(id);
+void ClientService::RunPaged(Moment now, Waiting& waiting) {
+  KeyRequest& request = waiting.request;
   const auto* const write = std::get_if<api::WriteCommand>(&request.command);
   const auto* const increment = write == nullptr ? nullptr : std::get_if<api::Increment>(write);
   const bool shows_nothing = increment != nullptr && !increment->returns_value;
   if (!waiting.lacks.empty() && !shows_nothing) {
-    too_early_.push_back({id, std::move(request)});
+    too_early_.push_back(waiting.id);
     look_again_ = std::min(look_again_, now.monotonic + kLookAgain);
     return;
   }
-  if (IsOrdered(request.command)) return RunOrdered(now, id, std::move(request));
-  const Instant deadline = waiting.deadline;
-  paged_.Start(now, id, std::move(request), deadline);
+  if (IsOrdered(request.command)) return RunOrdered(now, waiting);
+  paged_.Start(now, waiting.id, std::move(request), waiting.deadline);
   EndPaged(now);
 }
 
 void ClientService::LookAgain(Moment now) {
   if (now.monotonic < look_again_) return;
   look_again_ = kNever;
-  for (Delayed& delayed : std::exchange(too_early_, {})) {
-    Waiting& waiting = requests_.at(delayed.id);
+  for (const std::uint64_t id : std::exchange(too_early_, {})) {
+    Waiting& waiting = requests_.At(id);
+    KeyRequest& request = waiting.request;
     // The ring may be another one by now, and lists of the one before are gone.
-    if (!coordinator_.MayRun(delayed.request.row)) {
-      Finish(delayed.id, Refused(api::Status::kUnavailable, "the ring has changed; try again"));
+    if (!coordinator_.MayRun(request.row)) {
+      Finish(id, Refused(api::Status::kUnavailable, "the ring has changed; try again"));
       continue;
     }
-    delayed.request.list = ring_.ListOf(delayed.request.partition);
-    waiting.lacks =
-        sessions_.MissingFrom(now, *waiting.session, delayed.request.partition.placement);
+    request.list = ring_.ListOf(request.partition);
+    waiting.lacks = sessions_.MissingFrom(now, *waiting.session, request.partition.placement);
     if (!waiting.lacks.empty() && now.monotonic >= waiting.deadline) {
-      Finish(delayed.id, NotYet(now, waiting));
+      Finish(id, NotYet(now, waiting));
     } else {
-      RunPaged(now, delayed.id, std::move(delayed.request));
+      RunPaged(now, waiting);
     }
   }
 }
@@ -425,8 +440,8 @@ api::ClientAnswer ClientService::NotYet(Moment now, const Waiting& waiting) cons
                      "; try again, or omit the session to read possibly stale data");
 }
 
-std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waiting& waiting,
-                                                              KeyRequest& request) {
+std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waiting& waiting) {
+  KeyRequest& request = waiting.request;
   api::RequestOptions& options = api::OnKeyOf(request.command).options;
   if (options.session.empty()) return std::nullopt;
   waiting.session.emplace();
@@ -446,68 +461,54 @@ std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waitin
   return std::nullopt;
 }
 
-void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest&& request) {
-  Waiting& waiting = requests_.at(id);
+void ClientService::RunOrdered(Moment now, Waiting& waiting) {
   waiting.terms.waits_for_copies = waiting.global != nullptr;
-  const local::Shortage shortage = ShortageOf(request);
-  const auto refusal = ordered_.Start(now, id, std::move(request), waiting.begin_by,
-                                      waiting.deadline, std::move(waiting.terms), shortage);
-  if (refusal) Finish(id, *refusal);
+  auto refusal = ordered_.Start(now, waiting.id, waiting.request, waiting.begin_by,
+                                waiting.deadline, std::move(waiting.terms));
+  if (refusal) Finish(waiting.id, *std::move(refusal));
 }
 
 // For primaries that are down or silent.
-void ClientService::StandIn(Moment now, std::uint64_t id, api::KeyCommand command) {
+void ClientService::StandIn(Moment now, Waiting& waiting, api::KeyCommand&& command) {
   // A node that has stood still may read a primary's refusal after its client has gone on.
-  if (now.monotonic > std::min(requests_.at(id).begin_by, requests_.at(id).deadline)) {
-    return Finish(id, Refused(api::Status::kTimeout, "no replica of the key took it in time"));
+  if (now.monotonic > std::min(waiting.begin_by, waiting.deadline)) {
+    return Finish(waiting.id,
+                  Refused(api::Status::kTimeout, "no replica of the key took it in time"));
   }
-  auto resolved = Resolve(ring_, signer_, std::move(command));
-  if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) return Finish(id, *refusal);
-  KeyRequest& request = std::get<KeyRequest>(resolved);
-  if (const auto refusal = OpenSessionOf(now, requests_.at(id), request)) {
-    return Finish(id, *refusal);
-  }
-  Run(now, id, std::move(request));
+  if (!ResolveAgain(waiting, std::move(command))) return;
+  auto refusal = OpenSessionOf(now, waiting);
+  refusal ? Finish(waiting.id, *std::move(refusal)) : Run(now, waiting);
 }
 
-// The new id tells the answers of this try from those of the one before.
-void ClientService::Retry(Moment now, Forwarder::Ended ended) {
-  auto request = requests_.extract(ended.id);
-  const std::uint64_t id = request.key() = tickets_.Next();
-  request.mapped().may_have_acted = true;
-  request.mapped().terms.attempt = ended.retry;
-  requests_.insert(std::move(request));
-  auto resolved = Resolve(ring_, signer_, std::move(ended.command));
-  if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) return Finish(id, *refusal);
-  Forward(now, id, std::get<KeyRequest>(std::move(resolved)), {});
+void ClientService::Retry(Moment now, Waiting& waiting, Forwarder::Ended& ended) {
+  Renumber(waiting);
+  waiting.may_have_acted = true;
+  waiting.terms.attempt = ended.retry;
+  if (ResolveAgain(waiting, std::move(ended.command))) Forward(now, waiting, {});
 }
 
 void ClientService::EndForwarded(Moment now) {
   for (Forwarder::Ended& ended : forwarder_.TakeEnded()) {
-    const auto at = requests_.find(ended.id);
-    MERIDIAN_CHECK(at != requests_.end());
+    Waiting& waiting = requests_.At(ended.id);
     if (ended.answer) {
-      const Waiting& waiting = at->second;
       if (waiting.noted && !std::holds_alternative<Peer>(waiting.origin) &&
           !api::HasFailed(api::StatusIn(*ended.answer))) {
         own_writes_.OnAnswered(*waiting.noted, std::exchange(ended.needs.dots, std::nullopt));
       }
       AnswerTo(waiting.origin, std::move(*ended.answer), {}, std::move(ended.needs));
-      requests_.erase(at);
+      requests_.Erase(ended.id);
     } else if (ended.retry) {
-      Retry(now, std::move(ended));
+      Retry(now, waiting, ended);
     } else {
-      at->second.may_have_acted = ended.may_have_acted;
-      StandIn(now, ended.id, std::move(ended.command));
+      waiting.may_have_acted = ended.may_have_acted;
+      StandIn(now, waiting, std::move(ended.command));
     }
   }
 }
 
 bool ClientService::HasRequestBefore(std::uint64_t view) const {
-  if (homes_.requests().AwaitsLeftNamespace()) return true;
-  return std::ranges::any_of(requests_, [view](const auto& request) {
-    return request.second.view != 0 && request.second.view < view;
-  });
+  const auto is_earlier = [view](const Waiting& one) { return one.view != 0 && one.view < view; };
+  return homes_.requests().AwaitsLeftNamespace() || requests_.AnyOf(is_earlier);
 }
 
 void ClientService::FollowView(Moment now) {
@@ -589,17 +590,17 @@ void ClientService::Settle(Moment now) {
 void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
   if (homes_.EndStep(now, outcome) || evictor_->OnOutcome(now, outcome)) return;
   const std::uint64_t id = outcome.ticket.value;
-  api::ClientAnswer answer = ordered_.End(outcome);
-  const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);
-  if (spare && outcome.status == local::BatchStatus::kNotReady && !outcome.maybe &&
-      !WhyNotServing()) {
-    auto resolved = Resolve(ring_, signer_, std::move(*spare));
-    if (auto* const request = std::get_if<KeyRequest>(&resolved)) {
-      return Forward(now, id, std::move(*request), {.skips_self = true});
-    }
+  Waiting& waiting = requests_.At(id);
+  ordered_.End(outcome);
+  api::ClientAnswer& answer = outcome.result;
+  if (std::exchange(waiting.may_move_on, false) &&
+      outcome.status == local::BatchStatus::kNotReady && !outcome.maybe && !WhyNotServing()) {
+    waiting.request = KeyRequest{CommandOf(std::move(waiting.request))};
+    if (!Resolve(ring_, signer_, waiting.request))
+      return Forward(now, waiting, {.skips_self = true});
   }
   if (outcome.effects) return homes_.OnDecided(now, id, std::move(answer), outcome.effects);
-  if (outcome.only_reads) requests_.at(id).global.reset();
+  if (outcome.only_reads) waiting.global.reset();
   for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
   End(now, id, std::move(answer), {}, nullptr);
 }
@@ -607,12 +608,11 @@ void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
 void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                                std::vector<local::RangeOutcome> ranges) {
   for (local::Outcome& outcome : outcomes) {
-    const auto at = requests_.find(outcome.ticket.value);
-    if (at != requests_.end()) {
-      if (rows_.Complete(now, outcome)) EndOutcome(now, at->first, outcome);
+    if (const std::uint64_t id = outcome.ticket.value; requests_.Find(id) != nullptr) {
+      if (rows_.Complete(now, outcome)) EndOutcome(now, id, outcome);
     } else if (rows_.IsReadBeforeWrite(outcome)) {
       const std::optional<std::uint64_t> failed = rows_.WriteAfterRead(now, std::move(outcome));
-      if (failed) Finish(*failed, NotYet(now, requests_.at(*failed)));
+      if (failed) Finish(*failed, NotYet(now, requests_.At(*failed)));
     } else {
       paged_.OnWritten(now, outcome);
     }
@@ -626,7 +626,7 @@ void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
 }
 
 void ClientService::EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome) {
-  const Waiting& waiting = requests_.at(id);
+  const Waiting& waiting = requests_.At(id);
   if (waiting.global) NoteWritten(id, outcome.dot);
   const bool only_elsewhere = outcome.status == local::OutcomeStatus::kTimedOut &&
                               outcome.reached >= outcome.needed && !outcome.missing.empty();
@@ -648,9 +648,9 @@ void ClientService::EndPaged(Moment now) {
 }
 
 // Primaries that were silent before this node stood in may have written it.
-void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
+void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer&& answer, BatchId after,
                         const crdt::Row* shown) {
-  const Waiting& waiting = requests_.at(id);
+  const Waiting& waiting = requests_.At(id);
   if (waiting.removed && RemoveTtlIfEmptied(now, id, answer, after)) return;
   const bool writes = Writes(waiting.shown);
   answer.maybe |= writes && waiting.may_have_acted && answer.status != api::Status::kOk;
@@ -667,7 +667,7 @@ void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, 
 // The entry is gone in any case, so its client must get that answer in time.
 bool ClientService::RemoveTtlIfEmptied(Moment now, std::uint64_t id, api::ClientAnswer& answer,
                                        BatchId after) {
-  Waiting& waiting = requests_.at(id);
+  Waiting& waiting = requests_.At(id);
   const std::unique_ptr<crdt::RowKey> entry = std::move(waiting.removed);
   const Duration left = std::min(waiting.deadline, waiting.begin_by) - now.monotonic;
   if (answer.status != api::Status::kOk || left <= Duration{} || !coordinator_.MayRun(*entry))
@@ -680,7 +680,7 @@ bool ClientService::RemoveTtlIfEmptied(Moment now, std::uint64_t id, api::Client
 }
 
 void ClientService::NoteWritten(std::uint64_t id, const crdt::Dot& dot) {
-  const Waiting& waiting = requests_.at(id);
+  const Waiting& waiting = requests_.At(id);
   if (waiting.global && dot != crdt::Dot{}) waiting.global->dots.Add(dot);
 }
 
@@ -688,7 +688,7 @@ void ClientService::NoteWritten(std::uint64_t id, const crdt::Dot& dot) {
 // them in its partition.
 void ClientService::AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer,
                                   BatchId after) {
-  const Waiting& waiting = requests_.at(id);
+  const Waiting& waiting = requests_.At(id);
   GlobalWrite& write = *waiting.global;
   if (!ring_.LeavesRegion(write.partition.placement)) return Finish(id, std::move(answer), after);
   if (write.builds_on_others || write.dots.empty()) {
@@ -705,17 +705,15 @@ void ClientService::AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswe
                   waiting.deadline);
 }
 
-void ClientService::Finish(std::uint64_t id, api::ClientAnswer answer, BatchId after) {
-  const auto at = requests_.find(id);
-  MERIDIAN_CHECK(at != requests_.end());
-  Waiting& waiting = at->second;
+void ClientService::Finish(std::uint64_t id, api::ClientAnswer&& answer, BatchId after) {
+  Waiting& waiting = requests_.At(id);
   const bool was_forwarded = waiting.may_have_acted && Writes(waiting.shown);
   if (api::HasFailed(answer.status) && (answer.maybe || was_forwarded))
     api::MarkPerhapsDone(answer);
   local::NeededDots needs;
   if (waiting.noted && !api::HasFailed(answer.status)) needs = NoteSuccess(waiting);
   Tell(waiting, std::move(answer), after, std::move(needs));
-  requests_.erase(at);
+  requests_.Erase(id);
 }
 
 // An answer is encoded only if it leaves the process.

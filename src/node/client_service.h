@@ -8,19 +8,22 @@
 // request to a home first passes HomeService, each of whose tries is admitted here or in the
 // home's region. A nearest read leaves this way at its first step, if NearestReads can answer it.
 //
+// A request is made once, in the table of those that wait. A step for a sequencer stays there, and
+// its order refers to it.
+//
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
 // would play ball. node/requests/forwarder.h has the one exception.
 
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <variant>
 #include <vector>
 
 #include "api/exchange.h"
+#include "base/id_table.h"
 #include "base/ports.h"
 #include "base/turn.h"
 #include "local/coordinator/coordinator.h"
@@ -75,7 +78,7 @@ class ClientService final : public local::Part {
   }
 
   // With an exchange, the answer may be left there.
-  void Serve(Moment now, RequestTag tag, api::KeyCommand command,
+  void Serve(Moment now, RequestTag tag, api::KeyCommand&& command,
              std::shared_ptr<api::Exchange> exchange);
   // Requires an exchange whose parts are steps on merged data.
   void ServeSteps(Moment now, RequestTag tag, const std::shared_ptr<api::Exchange>& whole);
@@ -164,7 +167,12 @@ class ClientService final : public local::Part {
     crdt::SeenVector dots{};
   };
   struct Waiting {
+    Waiting(std::uint64_t first_id, const Origin& from, api::KeyCommand&& command)
+        : id(first_id), origin(from), request{std::move(command)} {}
+
+    std::uint64_t id;
     Origin origin;
+    KeyRequest request;         // The forwarder and the executors of quorums take it away.
     Instant begin_by = kNever;  // then whoever asked has turned to another node
     Instant deadline{};
     Shown shown = Shown::kValues;
@@ -172,8 +180,7 @@ class ClientService final : public local::Part {
     std::optional<SessionToken> session = std::nullopt;
     std::vector<RegionId> lacks{};  // what the session saw there is read there, as it may lack here
     std::unique_ptr<GlobalWrite> global{};
-    // For the next primary, if this one turns out to be unable to sequence it.
-    std::unique_ptr<api::KeyCommand> spare{};
+    bool may_move_on = false;  // It goes to the next primary, if this one cannot sequence it.
     std::shared_ptr<api::Exchange> exchange{};
     local::OrderTerms terms{};
     std::optional<OwnWrites::Request> noted{};
@@ -182,20 +189,20 @@ class ClientService final : public local::Part {
     std::unique_ptr<crdt::RowKey> removed{};  // This entry may be the last one of its key.
     std::uint64_t view = 0;                   // A request on merged data has come in this one.
   };
-  // What needs more of another region than can be read of it row by row, until that is here.
-  struct Delayed {
-    std::uint64_t id;
-    KeyRequest request;
-  };
 
   std::optional<api::ClientAnswer> WhyNotServing() const;
+  // Each request that is opened has to be admitted, or rejected.
+  Waiting& Open(const Origin& origin, api::KeyCommand&& command);
+  void Reject(const Waiting& waiting, const api::ClientAnswer& refusal);
   // `left` is of a request that was forwarded here.
-  void Admit(Moment now, Waiting&& waiting, api::KeyCommand&& command,
-             std::optional<Duration> left);
-  void Assign(Moment now, Waiting&& waiting, KeyRequest& request, std::optional<Duration> left);
-  static Instant BeginByOf(const api::KeyCommand& command);
-  // Refuses a request of a client or a peer that has switched to another node by now.
-  bool RefuseIfLate(Moment now, const Waiting& waiting);
+  void Admit(Moment now, Waiting& waiting, std::optional<Duration> left);
+  // Rejects a request of a client or a peer that has switched to another node by now.
+  bool RejectIfLate(Moment now, Waiting& waiting);
+  void Assign(Moment now, Waiting& waiting, std::optional<Duration> left);
+  // Gives the request a command that was taken from it. Returns false if that has ended it.
+  bool ResolveAgain(Waiting& waiting, api::KeyCommand&& command);
+  // The new id tells the answers of the next try from those of the one before.
+  void Renumber(Waiting& waiting);
 
   // These are in client_service_peers.cc.
   // Returns false after it has refused a request for another incarnation.
@@ -204,8 +211,8 @@ class ClientService final : public local::Part {
   void AdmitForwarded(Moment now, Peer origin, local::ForwardGroup::Step step, Duration left);
 
   // These are in client_service_nearest.cc.
-  // Returns false if the request has to take the usual way, and has left both as they were.
-  bool TakeNearest(Moment now, Waiting& waiting, KeyRequest& request, std::optional<Duration> left);
+  // Returns false if the request has to take the usual way.
+  bool TakeNearest(Moment now, Waiting& waiting, std::optional<Duration> left);
   bool MayReadOwnCopy(const Waiting& waiting, const KeyRequest& request) const;
   void ResumeNearest(Moment now);
   // A standby may answer the command only if it has what this node's subscribers were told of.
@@ -214,21 +221,21 @@ class ClientService final : public local::Part {
   local::NeededDots NoteSuccess(const Waiting& waiting);
 
   // Why the request's session cannot be kept, if so.
-  std::optional<api::ClientAnswer> OpenSessionOf(Moment now, Waiting& waiting, KeyRequest& request);
+  std::optional<api::ClientAnswer> OpenSessionOf(Moment now, Waiting& waiting);
   // By this node's coordinator.
-  void Run(Moment now, std::uint64_t id, KeyRequest&& request);
+  void Run(Moment now, Waiting& waiting);
   // Returns whether the disk holds writes back, and notes since when.
   bool FollowStall(Moment now);
   // Goes on with the requests whose key has turned out to have increments.
   void RunHandedOn(Moment now);
-  void RunPaged(Moment now, std::uint64_t id, KeyRequest&& request);
+  void RunPaged(Moment now, Waiting& waiting);
   void LookAgain(Moment now);
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
-  void RunOrdered(Moment now, std::uint64_t id, KeyRequest&& request);
-  void Forward(Moment now, std::uint64_t id, KeyRequest&& request, Route route);
+  void RunOrdered(Moment now, Waiting& waiting);
+  void Forward(Moment now, Waiting& waiting, Route route);
   void EndOrdered(Moment now, local::BatchOutcome& outcome);
-  void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
-  void Retry(Moment now, Forwarder::Ended ended);
+  void StandIn(Moment now, Waiting& waiting, api::KeyCommand&& command);
+  void Retry(Moment now, Waiting& waiting, Forwarder::Ended& ended);
   void EndForwarded(Moment now);
   void EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome);
   void EndPaged(Moment now);
@@ -242,13 +249,13 @@ class ClientService final : public local::Part {
   Duration TimeoutOf(const api::KeyCommand& command) const;
   Duration TimeoutOf(const api::RequestOptions& options) const;
   // `shown`: the row that the answer shows; null: more than one.
-  void End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
+  void End(Moment now, std::uint64_t id, api::ClientAnswer&& answer, BatchId after,
            const crdt::Row* shown);
   // Returns whether the answer now waits for that (requests/emptied_keys.h).
   bool RemoveTtlIfEmptied(Moment now, std::uint64_t id, api::ClientAnswer& answer, BatchId after);
   void NoteWritten(std::uint64_t id, const crdt::Dot& dot);
   void AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after);
-  void Finish(std::uint64_t id, api::ClientAnswer answer, BatchId after = {});
+  void Finish(std::uint64_t id, api::ClientAnswer&& answer, BatchId after = {});
   void Tell(Waiting& waiting, api::ClientAnswer&& answer, BatchId after, local::NeededDots needs);
   void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {},
                 local::NeededDots needs = {});
@@ -259,9 +266,6 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> ObjectionTo(const Origin& origin,
                                                const api::KeyCommand& command) const;
 
-  local::Shortage ShortageOf(const KeyRequest& request) const {
-    return ShortageFor(request, {options_.Room(), Self()}, liveness_);
-  }
   bool IsSequencerOf(Moment now, crdt::PartitionKey partition) const;
   NodeId Self() const { return {ring_.self().number}; }
 
@@ -293,10 +297,11 @@ class ClientService final : public local::Part {
   NearestReads nearest_{options_, coordinator_.replica()};
   std::uint64_t nearest_passed_on_ = 0;
   HotKeys hot_keys_;
-  bool is_settled_ = true;                     // else the next turn has more to settle
-  std::map<std::uint64_t, Waiting> requests_;  // by ticket of the coordinator, and id of forward
+  bool is_settled_ = true;     // else the next turn has more to settle
+  IdTable<Waiting> requests_;  // by ticket of the coordinator, and id of forward
   Sessions sessions_;
-  std::vector<Delayed> too_early_;
+  // These need more of another region than can be read of it row by row, and wait until it is here.
+  std::vector<std::uint64_t> too_early_;
   Instant look_again_ = kNever;
   Instant stalled_since_ = kNever;
   std::uint64_t incarnation_ = 0;  // the own one, in Forwards of others

@@ -34,8 +34,8 @@ void ClientService::RequireHeardEntries(api::KeyCommand& command) const {
     heard_writes_.Raise(space->placement, step->ticket.needs);
 }
 
-bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& request,
-                                std::optional<Duration> left) {
+bool ClientService::TakeNearest(Moment now, Waiting& waiting, std::optional<Duration> left) {
+  KeyRequest& request = waiting.request;
   using Outcome = NearestReads::Outcome;
   if (!request.options().session.empty()) return false;
   api::ClientAnswer answer;
@@ -45,11 +45,10 @@ bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& reques
   if (outcome == Outcome::kAnswered) {
     CountUse(now, request);
     Tell(waiting, std::move(answer), {}, {});
+    requests_.Erase(waiting.id);
   } else if (outcome == Outcome::kLater) {
-    const std::uint64_t id = tickets_.Next();
     waiting.deadline = now.monotonic + std::min(left.value_or(Duration{}), options_.timeout_max);
-    nearest_.Park(now.monotonic, {id, CommandOf(std::move(request))}, waiting.nearest);
-    requests_.emplace_hint(requests_.end(), id, std::move(waiting));
+    nearest_.Park(now.monotonic, {waiting.id, CommandOf(std::move(request))}, waiting.nearest);
   } else if (!left) {
     ++nearest_passed_on_;
     if (!request.list->IsPrimary(Self()))
@@ -62,11 +61,13 @@ bool ClientService::TakeNearest(Moment now, Waiting& waiting, KeyRequest& reques
 // Each is admitted anew, because the ring or this copy may have changed.
 void ClientService::ResumeNearest(Moment now) {
   while (std::optional<NearestReads::Parked> read = nearest_.TakeNext()) {
-    Waiting waiting = std::move(requests_.extract(read->id).mapped());
+    Waiting& waiting = requests_.At(read->id);
+    waiting.request = KeyRequest{std::move(read->command)};
+    Renumber(waiting);
     std::optional<Duration> left;
     if (std::holds_alternative<Peer>(waiting.origin))
       left = std::max(waiting.deadline - now.monotonic, Duration{});
-    Admit(now, std::move(waiting), std::move(read->command), left);
+    Admit(now, waiting, left);
   }
 }
 

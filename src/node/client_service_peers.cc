@@ -60,12 +60,12 @@ void ClientService::AdmitForwarded(Moment now, Peer origin, local::ForwardGroup:
     return RefuseTo(origin, api::Status::kBadRequest,
                     "the forwarded request is neither a read nor a write");
   }
-  Waiting waiting{origin, BeginByOf(*on_key)};
-  if (RefuseIfLate(now, waiting)) return;
+  Waiting& waiting = Open(origin, std::move(*on_key));
+  if (RejectIfLate(now, waiting)) return;
   forwarded_here_.Insert(origin.process, origin.id);
   waiting.terms = {std::move(step.report), ring_.view(), step.attempt};
   waiting.needs = std::move(step.needs);
-  Admit(now, std::move(waiting), std::move(*on_key), left);
+  Admit(now, waiting, left);
 }
 
 void ClientService::RefuseForward(ProcessId from, const local::Forward& forward) {

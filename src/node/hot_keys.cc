@@ -1,6 +1,7 @@
 #include "node/hot_keys.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace meridian::node {
@@ -32,14 +33,16 @@ void HotKeys::Sample(Instant now, Use use, const crdt::RowKey& key) {
 
 void HotKeys::Add(Table& table, const crdt::RowKey& key, std::uint64_t weight) {
   const std::uint64_t token = key.token().value;
-  auto counter = std::ranges::find(table, token, &Counter::token);
-  if (counter == table.end()) {
-    if (table.size() < kCounters) {
-      counter = table.insert(counter, Counter{});
-    } else {
-      counter = std::ranges::min_element(table, {}, &Counter::count);
-    }
-    *counter = Counter{token, counter->count, counter->count, key.space, key.key};
+  table.resize(kCounters);
+  const auto set = std::span(table).subspan(token % (kCounters / kCountersOfASet) * kCountersOfASet,
+                                            kCountersOfASet);
+  auto counter = std::ranges::find(set, token, &Counter::token);
+  if (counter == set.end()) {
+    counter = std::ranges::min_element(set, {}, &Counter::count);
+    counter->token = token;
+    counter->inherited = counter->count;
+    counter->space = key.space;
+    counter->key = key.key;
   }
   counter->count += weight;
 }
@@ -61,7 +64,8 @@ std::vector<HotKey> HotKeys::Hottest(Instant now, Use use) const {
       }
     }
   }
-  std::erase_if(all, [](const Counter& one) { return one.inherited * 2 > one.count; });
+  std::erase_if(all,
+                [](const Counter& one) { return one.count == 0 || one.inherited * 2 > one.count; });
   std::ranges::sort(all, std::ranges::greater{}, &Counter::count);
   if (all.size() > kTold) all.resize(kTold);
   // A key that was asked for a few times a moment ago is not hot.

@@ -3,11 +3,12 @@
 //     hot.Count(now, HotKeys::Use::kRead, row);            each request that this node coordinates
 //     hot.Hottest(now, HotKeys::Use::kRead)                {{"default", "front-page"}, 812.5}, ...
 //
-// Nearly all calls of Count only count down to the next sample. Samples go to a table of a few
-// counters, in which a new key takes the place of the least one and inherits its count: so no key
-// that is asked for often is missed, and what a count may be too high by is known (Metwally et al.,
-// "Efficient computation of frequent and top-k elements in data streams", 2005: Space-Saving).
-// Counts that may be mostly inherited are not told: without hot keys the list is empty.
+// Nearly all calls of Count only count down to the next sample. A sample goes to the set of a few
+// counters that its key's hash chooses. There a new key takes the place of the least one and
+// inherits its count: so no key that is asked for often is missed, and what a count may be too high
+// by is known (Metwally et al., "Efficient computation of frequent and top-k elements in data
+// streams", 2005: Space-Saving). Counts that may be mostly inherited are not told: without hot keys
+// the list is empty.
 
 #pragma once
 
@@ -31,6 +32,7 @@ class HotKeys {
  public:
   enum class Use : std::uint8_t { kRead, kWrite };
   static constexpr std::size_t kCounters = 128;  // of each table
+  static constexpr std::size_t kCountersOfASet = 16;
   static constexpr std::size_t kTold = 20;
   static constexpr Duration kWindow = std::chrono::seconds(10);
 

@@ -14,17 +14,16 @@
 namespace meridian::node {
 
 std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_t id,
-                                                        KeyRequest request, Instant begin_by,
-                                                        Instant deadline, local::OrderTerms terms,
-                                                        local::Shortage shortage) {
+                                                        KeyRequest& request, Instant begin_by,
+                                                        Instant deadline,
+                                                        local::OrderTerms&& terms) {
   auto* const transact = std::get_if<api::Transact>(&std::get<api::WriteCommand>(request.command));
   if (transact != nullptr && !options_.interpreter) {
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
   }
   if (auto refusal = homes_.logs().ObjectionTo(request.partition)) return refusal;
-  local::BatchOrder order = transact != nullptr
-                                ? OrderOfStep(now, std::move(*transact), request.row, shortage)
-                                : OrderOfWrite(now, id, std::move(request));
+  local::BatchOrder order =
+      transact != nullptr ? OrderOfStep(now, *transact, request) : OrderOfWrite(now, id, request);
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;
   order.begin_by = begin_by;
@@ -33,31 +32,36 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   return std::nullopt;
 }
 
-local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact step,
-                                               const crdt::RowKey& key, local::Shortage shortage) {
-  if (step.ticket.empty())
-    return OrderOf(std::move(step), key, ring_, options_, ordering_.minter(), shortage);
+local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact& step,
+                                               const KeyRequest& request) {
+  if (step.ticket.empty()) {
+    const auto run = [this, &request](Moment at, local::LocalRows& rows, bool has_waited) {
+      return RunStep(at, request, options_, rows, has_waited);
+    };
+    return {.place = request.place(), .decide_locally = run, .may_write = step.writes};
+  }
+  const crdt::RowKey& key = request.row;
   step.key = key.key;
   const bool reads_backup = api::IsHomeBackupStep(step) && !step.writes;
   return OrderOfHomeStep(
-      std::move(step), *ring_.topology().FindNamespace(key.space), ring_, options_,
+      step, *ring_.topology().FindNamespace(key.space), ring_, options_,
       {homes_.logs().MemberFor(now, key.placement),
        reads_backup ? homes_.journals().Open(now.monotonic, key.placement) : nullptr,
-       homes_.awaited(), homes_.watched(), homes_.changes(), shortage, now.monotonic});
+       homes_.awaited(), homes_.watched(), homes_.changes(), request.shortage, now.monotonic});
 }
 
-local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {
-  auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
+local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id,
+                                                const KeyRequest& request) {
+  const auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
   const topology::Namespace& space = *ring_.topology().FindNamespace(request.row.space);
   const bool is_of_whole =
       !write.options.keeps_halves_apart && local::JoinsIncrements(ring_, space.id);
   std::vector<ExpectedVersion> expected;
   if (HasEntityTags(write)) expected = OpenEntityTags(write.context, request.row, signer_);
   const ConditionalWrite conditional({space.policy, EpochMilliseconds(now.wall)},
-                                     request.row.element, std::move(write), std::move(request.read),
-                                     std::move(expected));
+                                     request.row.element, write, request.read, std::move(expected));
   conditional_.emplace(id, conditional);
-  local::BatchOrder order;
+  local::BatchOrder order{.place = request.place()};
   order.keys = {request.row};
   if (!request.row.element.empty()) {
     order.keys.push_back(request.row.With(crdt::LifeElement(crdt::KindOf(request.row.element))));
@@ -73,10 +77,10 @@ local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, Ke
   return order;
 }
 
-api::ClientAnswer OrderedRequests::End(local::BatchOutcome& outcome) {
+void OrderedRequests::End(local::BatchOutcome& outcome) {
   const auto conditional = conditional_.extract(outcome.ticket.value);
-  return conditional ? conditional.mapped().AnswerTo(outcome, signer_)
-                     : AnswerOfTransaction(outcome);
+  if (conditional.empty()) return AnswerTransaction(outcome);
+  outcome.result = conditional.mapped().AnswerTo(outcome, signer_);
 }
 
 }  // namespace meridian::node

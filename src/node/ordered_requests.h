@@ -23,17 +23,17 @@ class OrderedRequests {
                   local::Ordering& ordering, HomeService& homes, const Signer& signer)
       : options_(options), ring_(ring), ordering_(ordering), homes_(homes), signer_(signer) {}
 
-  // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
-  std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest request,
+  // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow. The request
+  // must stay where it is until then.
+  std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest& request,
                                          Instant begin_by, Instant deadline,
-                                         local::OrderTerms terms, local::Shortage shortage);
-  // Call this once for each outcome. It may move the result out.
-  api::ClientAnswer End(local::BatchOutcome& outcome);
+                                         local::OrderTerms&& terms);
+  // Call this once for each outcome. It makes the outcome's result the client's answer.
+  void End(local::BatchOutcome& outcome);
 
  private:
-  local::BatchOrder OrderOfStep(Moment now, api::Transact step, const crdt::RowKey& key,
-                                local::Shortage shortage);
-  local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request);
+  local::BatchOrder OrderOfStep(Moment now, api::Transact& step, const KeyRequest& request);
+  local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, const KeyRequest& request);
 
   const RingNodeOptions& options_;
   const topology::Ring& ring_;

@@ -57,8 +57,12 @@ void RequestMeter::End(Instant now, const Answer& answer) {
   if (request == under_way_.end()) return;
   const api::Status status = api::StatusOf(answer);
   if (answer.after == BatchId{} && answer.exchange && !answer.exchange->parts.empty()) {
-    for (const auto& part : answer.exchange->parts)
-      Count(now, request->second, api::StatusOfPart(*part));
+    std::uint64_t succeeded = 0;
+    for (const auto& part : answer.exchange->parts) {
+      const api::Status own = api::StatusOfPart(*part);
+      own == api::Status::kOk ? void(++succeeded) : Count(now, request->second, own);
+    }
+    if (succeeded != 0) Count(now, request->second, api::Status::kOk, succeeded);
   } else if (answer.after == BatchId{}) {
     Count(now, request->second, status);
   } else {
@@ -98,14 +102,15 @@ std::vector<Answer> RequestMeter::TakeOverdue(Instant now) {
   return failures;
 }
 
-void RequestMeter::Count(Instant now, const UnderWay& request, api::Status status) {
-  recent_.Add(now, now - request.began);
+void RequestMeter::Count(Instant now, const UnderWay& request, api::Status status,
+                         std::uint64_t times) {
+  recent_.Add(now, now - request.began, times);
   Ended& ended = ended_[request.operation];
   const std::int64_t took = std::max<std::int64_t>((now - request.began).count(), 0);
   const auto bound = std::ranges::lower_bound(kBounds, static_cast<std::uint64_t>(took));
-  ++ended.by_time[static_cast<std::size_t>(bound - kBounds.begin())];
-  ended.microseconds += took;
-  ++ended.by_status[status];
+  ended.by_time[static_cast<std::size_t>(bound - kBounds.begin())] += times;
+  ended.microseconds += took * static_cast<std::int64_t>(times);
+  ended.by_status[status] += times;
 }
 
 void RequestMeter::Describe(Moment, api::Report& report) const {

@@ -79,7 +79,7 @@ class RequestMeter final : public local::Part {
     std::int64_t microseconds = 0;  // of all
     std::map<api::Status, std::uint64_t> by_status;
   };
-  void Count(Instant now, const UnderWay& request, api::Status status);
+  void Count(Instant now, const UnderWay& request, api::Status status, std::uint64_t times = 1);
 
   std::map<RequestTag, UnderWay> under_way_;
   std::vector<Waiting> waiting_;  // answered, but not yet durable

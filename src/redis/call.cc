@@ -49,7 +49,7 @@ void Call::FailWith(api::ClientAnswer failure) {
 }
 
 std::shared_ptr<api::Program> Call::LendWords(std::size_t of_followers) {
-  borrower = api::ProgramOf({});
+  borrower = spare_program ? std::move(spare_program) : api::ProgramOf({});
   std::vector<std::vector<Bytes>>& commands = borrower->units[0].commands;
   commands.reserve(1 + of_followers);
   commands.push_back(std::move(words));
@@ -58,12 +58,16 @@ std::shared_ptr<api::Program> Call::LendWords(std::size_t of_followers) {
 }
 
 void Call::TakeWordsBack() {
-  const std::shared_ptr<api::Program> program = std::move(borrower);
+  std::shared_ptr<api::Program> program = std::move(borrower);
   if (!program) return;
   std::vector<std::vector<Bytes>>& commands = program->units[0].commands;
   for (std::size_t i = 0; i < commands.size(); ++i) {
     (i == 0 ? words : followers[i - 1]->words) = std::move(commands[i]);
   }
+  if (program.use_count() != 1 || commands.size() != 1) return;
+  commands.clear();
+  program->may_use_all = program->forbids_script_writes = false;
+  spare_program = std::move(program);
 }
 
 Call Call::Inner(std::vector<Bytes> inner_words) const {

@@ -24,6 +24,9 @@ struct RedisCommand;
 
 struct Queued;
 
+// Within a lane, the commands of a connection keep their order.
+using Lane = std::uint64_t;
+
 struct Call {
   using Then = std::function<void(Call&)>;
 
@@ -48,6 +51,11 @@ struct Call {
   // All are asked at once; `then` is called when all have been answered.
   void Ask(std::vector<api::Command> commands, Then next) {
     asked = std::move(commands);
+    then = std::move(next);
+  }
+  void AskStep(api::Transact&& step, Then next) {
+    asked.clear();
+    asked.emplace_back(std::move(step));
     then = std::move(next);
   }
   // For commands that choose by chance.
@@ -92,12 +100,13 @@ struct Call {
 
   // For who runs it (redis/conversation).
   std::uint64_t number = 0;
-  std::vector<Bytes> lanes;      // that it has taken (redis/running_keys.h)
+  std::vector<Lane> lanes;       // that it has taken (redis/running_keys.h)
   std::vector<Call*> followers;  // Later calls of its pipeline share its step.
   std::size_t follower_bytes = 0;
-  std::optional<std::uint16_t> shared_slot;  // Calls of this slot may follow it.
-  bool goes_alone = false;                   // Its followers are run after it instead.
-  std::shared_ptr<api::Program> borrower;    // It has their words.
+  std::optional<std::uint16_t> shared_slot;     // Calls of this slot may follow it.
+  bool goes_alone = false;                      // Its followers are run after it instead.
+  std::shared_ptr<api::Program> borrower;       // It has their words.
+  std::shared_ptr<api::Program> spare_program;  // This has one unit without commands.
   std::vector<api::Command> asked;
   Then then;
   struct Pending {

@@ -128,6 +128,7 @@ class Activity;
 class ScanPlaces;
 class ScriptCache;
 class Subscriptions;
+struct SpareCalls;
 
 // Each may be empty, but for `databases` and `places`.
 struct Surroundings {
@@ -177,6 +178,7 @@ struct Surroundings {
   std::function<bool(const Client&)> may_want_replica;
   // So many bytes of writes are on their way, of all connections with these surroundings.
   std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();
+  mutable std::shared_ptr<SpareCalls> spare_calls;  // The first of those connections makes this.
   // These lines of INFO tell of the operating system and the process.
   std::vector<std::pair<std::string, std::string>> process_facts;
   std::string node;  // its name

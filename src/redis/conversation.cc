@@ -8,6 +8,7 @@
 #include "api/program.h"
 #include "base/cluster_slot.h"
 #include "base/count_text.h"
+#include "base/hash.h"
 #include "redis/activity.h"
 #include "redis/client_rights.h"
 #include "redis/jobs/dispatch.h"
@@ -40,28 +41,30 @@ Use UseOf(const Call& call) {
   return call.command->use;
 }
 
-// Within what a connection's commands keep their order: a slot, all of a linearizable namespace, or
-// all databases of a home.
-std::vector<Bytes> LanesOf(const Call& call) {
-  const auto lane_of_home = [](const Database& home) {
-    return "/" + std::to_string(home.placement);
-  };
+// A lane is a slot, all of a linearizable namespace, or all databases of a home. Two namespaces
+// whose names hash alike would only wait for each other.
+Lane LaneOfSlot(const Database& database, std::uint16_t slot) {
+  if (database.is_home) return database.placement;
+  return HashOf(database.space) << kSlotBits | (database.is_linearizable ? 0U : slot);
+}
+
+void NoteLanes(Call& call) {
+  std::vector<Lane>& lanes = call.lanes;
   if (call.database.is_home && !call.command->Has(kPublishes) && !call.spans_namespaces)
-    return {lane_of_home(call.database)};
-  std::vector<Bytes> lanes;
+    return lanes.push_back(LaneOfSlot(call.database, 0));
+  if (call.shared_slot && !call.queued)
+    return lanes.push_back(LaneOfSlot(call.database, *call.shared_slot));
   const auto add = [&](ByteView key) {
     const Database& database =
         call.spans_namespaces ? call.division->parts[call.division->PlaceOf(key)] : call.database;
-    if (database.is_linearizable && !lanes.empty() && !call.spans_namespaces) return;
-    lanes.push_back(database.is_home ? lane_of_home(database) : database.space + '/');
-    if (!database.is_home && !database.is_linearizable) lanes.back() += std::to_string(SlotOf(key));
+    lanes.push_back(LaneOfSlot(database, SlotOf(key)));
   };
   if (call.queued) {
     std::ranges::for_each(call.queued->Keys(), add);
   } else {
     ForEachKey(*call.command, call.words, add);
   }
-  return lanes;
+  std::ranges::sort(lanes);
 }
 
 bool HasBegun(const Call& call) {
@@ -166,13 +169,13 @@ RespLimits Conversation::Limits() const {
 }
 
 Call& Conversation::AddCall(Moment now) {
-  Call& call = calls_.emplace_back();
+  Call& call = calls_.PushBack();
   call.number = first_call_ + calls_.size() - 1;
   call.now = now;
   call.received = now.monotonic;
   call.client = &client_;
   call.around = &around_;
-  call.reply = Reply(client_.resp);
+  if (client_.resp != call.reply.resp()) call.reply = Reply(client_.resp);
   call.answer_bytes_max = room_.share().command_bytes_max;
   call.is_silent = client_.hearing != Hearing::kOn;
   if (client_.hearing == Hearing::kSkipsNext) client_.hearing = Hearing::kOn;
@@ -190,7 +193,9 @@ bool Conversation::ReadCommand(Moment now) {
     return false;
   }
   if (command) {
-    Admit(AddCall(now), std::move(*command));
+    Call& call = AddCall(now);
+    parser_.Reuse(std::move(call.words));
+    Admit(call, *command);
     return true;
   }
   if (parser_.error().empty()) return false;
@@ -218,7 +223,7 @@ void Conversation::EndWith(Moment now, ByteView error) {
   GoOn(now);
 }
 
-void Conversation::Admit(Call& call, RespParser::Command command) {
+void Conversation::Admit(Call& call, RespParser::Command& command) {
   ++commands_;
   client_.last_command_at = call.now.monotonic;
   call.words = std::move(command.words);
@@ -360,7 +365,7 @@ bool Conversation::TakeLanes(Call& call) {
            leader->database.space == call.database.space;
   };
   if (!leaders_.empty() && leads_slot(leaders_.back())) return Follow(*leaders_.back(), call);
-  if (call.lanes.empty()) call.lanes = LanesOf(call);
+  if (call.lanes.empty()) NoteLanes(call);
   if (!running_.Take(UseOf(call), call.lanes)) {
     const auto leader = std::ranges::find_if(leaders_, leads_slot);
     return leader != leaders_.end() && Follow(**leader, call);
@@ -423,7 +428,8 @@ std::vector<api::SettlePops> Conversation::TakeDelivered() {
 std::vector<api::SettlePops> Conversation::TakeUndelivered() {
   std::vector<api::SettlePops> pops;
   for (const auto& [end, number] : std::exchange(owed_, {})) pops.push_back({number, false});
-  for (Call& call : calls_) {
+  for (std::size_t place = 0; place < calls_.size(); ++place) {
+    Call& call = calls_[place];
     if (call.owed != 0) pops.push_back({std::exchange(call.owed, 0), false});
   }
   return pops;
@@ -454,8 +460,8 @@ bool Conversation::ReplyInOrder(Moment now) {
   if (call.owed != 0) owed_.emplace_back(taken_bytes_ + replies_.size(), call.owed);
   word_bytes_ -= call.word_bytes;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
-  replies_.Push(std::move(call.heard));
-  calls_.pop_front();
+  if (!call.heard.empty()) replies_.Push(std::move(call.heard));
+  calls_.PopFront();
   ++first_call_;
   --begun_;
   return true;

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "redis/call.h"
+#include "redis/call_queue.h"
 #include "redis/multi.h"
 #include "redis/redirections.h"
 #include "redis/reply_queue.h"
@@ -54,8 +55,10 @@ class Conversation {
   // If `is_continued`, the commands wait for the next call, so that they leave with its commands.
   // That call has to follow at once, unless MayRead() has become false.
   void Receive(Moment now, ByteView bytes, bool is_continued = false);
-  // If `body` is empty, the answer is in the request's exchange.
-  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView body);
+  // If `body` is empty, the answer is in the request's exchange. If `is_continued`, another answer
+  // has to follow at once, and only then are further commands begun and replied to.
+  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView body,
+                bool is_continued = false);
   // This holds until it is called again.
   void Allow(const MemoryShare& share) { room_.Allow(share); }
   // No more than so many are at the node at a time.
@@ -155,7 +158,7 @@ class Conversation {
   // Whether there was something to be written.
   bool ReplyInOrder(Moment now);
   Call& AddCall(Moment now);
-  void Admit(Call& call, RespParser::Command command);
+  void Admit(Call& call, RespParser::Command& command);
   void RunAtOnce(Call& call);
   void CountSubscriptions();
   void Feed(Bytes bytes);
@@ -189,6 +192,9 @@ class Conversation {
   // Returns true if this request was refused as overloaded, and is to be sent again after a pause.
   bool BacksOff(Call& call, std::size_t place);
   void Refuse(Call& call, std::size_t place, api::ClientAnswer refusal);
+  // Returns false if the node's answer was dropped, and another stands in for it.
+  bool ReadAnswer(Call& call, std::size_t place, api::Exchange& exchange, ByteView body,
+                  std::size_t bytes);
   void OnAnswered(Call& call);
   void End(Call& call);
   void Close(Call& call);
@@ -213,7 +219,7 @@ class Conversation {
   std::vector<Call*> postponed_;
   Instant route_again_at_ = kNever;
   Multi multi_;
-  std::deque<Call> calls_;        // not replied to yet, in order
+  CallQueue calls_{around_};      // not replied to yet, in order
   std::uint64_t first_call_ = 0;  // the number of calls_.front()
   std::size_t begun_ = 0;         // so many of calls_, from the front
   std::vector<Call*> leaders_;    // BeginNext gathers these before it begins them.

@@ -9,6 +9,7 @@
 #include "api/perhaps_done.h"
 #include "api/program.h"
 #include "api/write_stall.h"
+#include "base/check.h"
 #include "redis/command_table.h"
 #include "redis/conversation.h"
 #include "redis/jobs/dispatch.h"
@@ -83,14 +84,17 @@ void Conversation::Advance(Call& call) {
   }
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0);
   call.awaited = call.asked.size();
-  call.answers.assign(call.awaited, {});
+  call.answers.clear();
+  call.answers.resize(call.awaited);
   call.answers_may_have_written = false;
-  call.pending.assign(call.awaited, {});
+  call.pending.clear();
+  call.pending.resize(call.awaited);
   call.is_too_large = false;
   call.session = client_.session.text();
   for (std::size_t i = 0; i < call.asked.size(); ++i) {
     auto* const on_key = std::get_if<api::KeyCommand>(&call.asked[i]);
-    if (on_key != nullptr) api::OnKeyOf(*on_key).options.session = call.session;
+    if (on_key != nullptr && !call.session.empty())
+      api::OnKeyOf(*on_key).options.session = call.session;
     call.pending[i].writes = on_key != nullptr && CanChangeData(*on_key);
     call.pending[i].reserved.request_bytes = PayloadBytesOf(call.asked[i]);
     call.request_bytes += call.pending[i].reserved.request_bytes;
@@ -121,6 +125,7 @@ bool Conversation::MayAsk(Call& call) const {
 
 std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_once) {
   std::vector<Request> requests;
+  requests.reserve(std::min(requests_.size(), at_once - std::min(at_once, asked_)));
   awaits_memory_ = false;
   while (!requests_.empty() && asked_ < at_once && backoff_.paused_until() == kNever) {
     const auto [number, place] = requests_.front();
@@ -209,45 +214,64 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   }
   // These may have to be sent again. The copy of a step shares its program.
   const bool is_kept = step != nullptr || MayBeRepeated(call, place);
-  pending.exchange = api::ExchangeOf(is_kept ? api::Command(asked) : std::move(asked),
-                                     pending.reserved.request_bytes);
+  const std::size_t bytes = pending.reserved.request_bytes;
+  pending.exchange =
+      is_kept ? api::ExchangeOf(asked, bytes) : api::ExchangeOf(std::move(asked), bytes);
   return {call.number, place, pending.exchange};
 }
 
-void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView body) {
+bool Conversation::ReadAnswer(Call& call, std::size_t place, api::Exchange& exchange, ByteView body,
+                              std::size_t bytes) {
+  api::ClientAnswer& answer = call.answers.at(place);
+  if (call.answer_bytes + bytes > call.answer_bytes_max) {
+    answer = TooMuchAtOnce(call.answer_bytes_max);
+    call.is_too_large = true;
+    return false;
+  }
+  if (body.empty()) {
+    answer = std::move(exchange.answer);
+    return true;
+  }
+  Result<api::ClientAnswer> decoded = api::DecodeAnswer(body);
+  if (decoded) {
+    answer = std::move(*decoded);
+    return true;
+  }
+  answer = {.status = api::Status::kUnavailable,
+            .message = "the node's answer is damaged: " + decoded.error().message};
+  return false;
+}
+
+void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView body,
+                            bool is_continued) {
+  MERIDIAN_CHECK(number - first_call_ < calls_.size());
   --asked_;
   last_event_at_ = now.monotonic;
-  Call& call = calls_.at(number - first_call_);
+  Call& call = calls_[number - first_call_];
   call.now = now;
   const std::shared_ptr<api::Exchange> exchange = std::move(call.pending.at(place).exchange);
   const std::size_t bytes = body.empty() ? api::SizeOf(exchange->answer) : body.size();
   room_.Release(call.pending[place].reserved, bytes);
   if (call.pending[place].writes) last_write_answer_bytes_ = bytes;
   LeaveWindow(call.pending[place], body.empty() ? exchange->answer.status : api::StatusIn(body));
-  api::ClientAnswer& answer = call.answers.at(place);
-  bool is_read = false;
-  if (call.answer_bytes + bytes > call.answer_bytes_max) {
-    answer = TooMuchAtOnce(call.answer_bytes_max);
-    call.is_too_large = true;
-  } else if (Result<api::ClientAnswer> decoded = api::TakeAnswer(*exchange, body)) {
-    answer = std::move(*decoded);
-    is_read = true;
-    client_.session.OnAnswer(call.session, answer.session);
+  const bool is_read = ReadAnswer(call, place, *exchange, body, bytes);
+  if (is_read) {
+    client_.session.OnAnswer(call.session, call.answers[place].session);
     if (call.database.is_home) NoteLogEnd(call, place);
-    if (BacksOff(call, place) || (call.pending[place].has_room && !Judge(call, place))) {
-      return Queue({number, place});
-    }
-    call.pending[place].answer_bytes = bytes;
-    call.answer_bytes += bytes;
-    if (number == first_call_) room_.Draw(bytes);
-    waiting_bytes_ += bytes;
-  } else {
-    answer = {.status = api::Status::kUnavailable,
-              .message = "the node's answer is damaged: " + decoded.error().message};
   }
-  NoteOutcome(call, place, is_read);
-  NoteForMessages(call, place);
-  OnAnswered(call);
+  if (is_read && (BacksOff(call, place) || (call.pending[place].has_room && !Judge(call, place)))) {
+    Queue({number, place});
+  } else {
+    const std::size_t kept = is_read ? bytes : 0;
+    call.pending[place].answer_bytes = kept;
+    call.answer_bytes += kept;
+    if (number == first_call_) room_.Draw(kept);
+    waiting_bytes_ += kept;
+    NoteOutcome(call, place, is_read);
+    NoteForMessages(call, place);
+    OnAnswered(call);
+  }
+  if (!is_continued) GoOn(now);
 }
 
 void Conversation::NoteLogEnd(const Call& call, std::size_t place) {
@@ -296,20 +320,19 @@ bool Conversation::BacksOff(Call& call, std::size_t place) {
 }
 
 void Conversation::Refuse(Call& call, std::size_t place, api::ClientAnswer refusal) {
+  const Moment now = call.now;
   call.answers[place] = std::move(refusal);
   OnAnswered(call);
+  GoOn(now);
 }
 
 void Conversation::OnAnswered(Call& call) {
-  const Moment now = call.now;
-  if (--call.awaited == 0) {
-    if (call.number == first_call_) room_.WantAtOnce(0);
-    call.asked.clear();
-    word_bytes_ -= std::exchange(call.request_bytes, 0);
-    call.Resume();
-    Advance(call);
-  }
-  GoOn(now);
+  if (--call.awaited != 0) return;
+  if (call.number == first_call_) room_.WantAtOnce(0);
+  call.asked.clear();
+  word_bytes_ -= std::exchange(call.request_bytes, 0);
+  call.Resume();
+  Advance(call);
 }
 
 }  // namespace meridian::redis

@@ -1,12 +1,37 @@
 #include "redis/reply.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cstdlib>
 #include <string>
 
 #include "base/double_text.h"
 
 namespace meridian::redis {
+
+namespace {
+
+// A line of one number, such as ":7" or "$100", with its end.
+class NumberLine {
+ public:
+  template <class Number>
+  NumberLine(char kind, Number number) {
+    bytes_[0] = kind;
+    char* end = std::to_chars(&bytes_[1], &bytes_[kBytesMax - 2], number).ptr;
+    *end++ = '\r';
+    *end++ = '\n';
+    size_ = static_cast<std::size_t>(end - bytes_.data());
+  }
+  ByteView text() const { return {bytes_.data(), size_}; }
+
+ private:
+  static constexpr std::size_t kBytesMax = 24;
+  std::array<char, kBytesMax> bytes_{};
+  std::size_t size_ = 0;
+};
+
+}  // namespace
 
 void Reply::Line(char kind, ByteView text) {
   bytes_ += kind;
@@ -32,7 +57,7 @@ void Reply::Fail(ByteView text) {
 }
 
 void Reply::Integer(std::int64_t number) {
-  Line(':', std::to_string(number));
+  Append(NumberLine(':', number).text());
 }
 
 void Reply::Boolean(bool is_true) {
@@ -49,8 +74,9 @@ void Reply::BigNumber(ByteView digits) {
 }
 
 void Reply::Text(ByteView bytes) {
-  Line('$', std::to_string(bytes.size()));
-  bytes_.reserve(bytes_.size() + bytes.size() + 2);
+  const NumberLine length('$', bytes.size());
+  bytes_.reserve(bytes_.size() + length.text().size() + bytes.size() + 2);
+  bytes_ += length.text();
   bytes_ += bytes;
   bytes_ += "\r\n";
 }
@@ -73,16 +99,16 @@ void Reply::NullArray() {
 }
 
 void Reply::Array(std::size_t entries) {
-  Line('*', std::to_string(entries));
+  Append(NumberLine('*', entries).text());
 }
 
 void Reply::Map(std::size_t pairs) {
-  if (resp_ == Resp::k3) return Line('%', std::to_string(pairs));
+  if (resp_ == Resp::k3) return Append(NumberLine('%', pairs).text());
   Array(2 * pairs);
 }
 
 void Reply::Set(std::size_t members) {
-  if (resp_ == Resp::k3) return Line('~', std::to_string(members));
+  if (resp_ == Resp::k3) return Append(NumberLine('~', members).text());
   Array(members);
 }
 
@@ -111,7 +137,8 @@ std::size_t Reply::CountNullValues() const {
 }
 
 Bytes Reply::Take() {
-  for (const Bytes& reply : std::exchange(rest_, {})) bytes_ += reply;
+  for (const Bytes& reply : rest_) bytes_ += reply;
+  rest_.clear();
   return std::move(bytes_);
 }
 

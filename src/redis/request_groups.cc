@@ -9,6 +9,7 @@ namespace {
 
 // This bounds a group's programs, and again the room for its answers.
 constexpr std::size_t kGroupBytesMax = std::size_t{2} << 20;
+constexpr std::size_t kUsualGroupSteps = 256;
 constexpr std::size_t kGroupedStepBytesMax = kGroupBytesMax / 16;
 
 const api::Transact* GroupableStepIn(const api::Exchange& exchange) {
@@ -46,7 +47,7 @@ std::vector<RequestGroup> GroupRequests(std::vector<Conversation::Request> reque
     if (!open || bytes >= kGroupBytesMax) {
       open = groups.size();
       bytes = 0;
-      groups.emplace_back();
+      groups.emplace_back().requests.reserve(std::min(requests.size(), kUsualGroupSteps));
     }
     bytes += std::max<std::size_t>(step->room, request.exchange->command_bytes);
     groups[*open].requests.push_back(std::move(request));
@@ -58,7 +59,8 @@ std::vector<RequestGroup> GroupRequests(std::vector<Conversation::Request> reque
 void AnswerGroup(Conversation& conversation, Moment now, const RequestGroup& group, ByteView body) {
   for (const Conversation::Request& request : group.requests) {
     conversation.OnAnswer(now, request.call, request.place,
-                          body.empty() ? ByteView(request.exchange->body) : body);
+                          body.empty() ? ByteView(request.exchange->body) : body,
+                          &request != &group.requests.back());
   }
 }
 

@@ -47,6 +47,10 @@ class RespParser {
   void Append(ByteView bytes);
   // Nothing when there is no whole one, or after an error.
   std::optional<Command> Next();
+  // Offers the memory of an empty vector for the words of the next command.
+  void Reuse(std::vector<Bytes>&& none) {
+    if (command_.words.empty()) command_.words = std::move(none);
+  }
 
   // "Protocol error: ..."; empty: there was none.
   const std::string& error() const { return error_; }

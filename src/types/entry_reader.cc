@@ -49,10 +49,15 @@ void EntryReader::Add(const KeyView& view, ByteView element, const crdt::Row& ro
 }
 
 std::optional<Item> EntryReader::Take() {
-  EntryReader read = std::exchange(*this, {});
-  if (const std::optional<double> score = read.score_.Value()) return Item::OfScore(*score);
-  if (!read.merged_.empty()) return Item{.computed = std::move(read.merged_)};
-  return Item::Of(read.value_, read.counter_.Value(), read.ttl_ms_);
+  std::optional<Item> item = ItemRead();
+  *this = {};
+  return item;
+}
+
+std::optional<Item> EntryReader::ItemRead() {
+  if (const std::optional<double> score = score_.Value()) return Item::OfScore(*score);
+  if (!merged_.empty()) return Item{.computed = std::move(merged_)};
+  return Item::Of(value_, counter_.Value(), ttl_ms_);
 }
 
 }  // namespace meridian::types

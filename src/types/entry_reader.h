@@ -28,6 +28,7 @@ class EntryReader {
   std::optional<Item> Take();
 
  private:
+  std::optional<Item> ItemRead();
   void AddRegister(const KeyView& view, ByteView element, const crdt::Row& row);
 
   std::optional<ByteView> value_;

@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "crdt/element.h"
@@ -64,9 +65,17 @@ class KeyView {
   KeyView() = default;
   KeyView(crdt::Policy policy, std::uint64_t now_ms) : policy_(policy), now_ms_(now_ms) {}
 
-  void SetHeader(Kind kind, const crdt::Row& life) { SetHeader(kind, crdt::HeaderOf(life)); }
-  void SetHeader(Kind kind, crdt::Header header) { headers_[IndexOf(kind)] = std::move(header); }
-  const crdt::Header& HeaderOf(Kind kind) const { return headers_[IndexOf(kind)]; }
+  void SetHeader(Kind kind, const crdt::Row& life) {
+    life.versions.empty() ? headers_[IndexOf(kind)].reset() : SetHeader(kind, crdt::HeaderOf(life));
+  }
+  void SetHeader(Kind kind, crdt::Header header) {
+    headers_[IndexOf(kind)] = std::make_shared<const crdt::Header>(std::move(header));
+  }
+  // The result is valid until this header is set again.
+  const crdt::Header& HeaderOf(Kind kind) const {
+    static const crdt::Header kNone;
+    return headers_[IndexOf(kind)] ? *headers_[IndexOf(kind)] : kNone;
+  }
   void SetNow(std::uint64_t now_ms) { now_ms_ = now_ms; }
   std::uint64_t now_ms() const { return now_ms_; }
   crdt::Type TypeOf(ByteView element) const { return crdt::TypeOf(policy_, element); }
@@ -128,7 +137,8 @@ class KeyView {
 
   crdt::Policy policy_ = crdt::Policy::kSiblings;
   std::uint64_t now_ms_ = 0;
-  std::array<crdt::Header, crdt::kKindCount> headers_{};  // A register's entry stays empty.
+  // Most keys have no header, and a command makes and copies several views.
+  std::array<std::shared_ptr<const crdt::Header>, crdt::kKindCount> headers_{};
   std::array<std::uint64_t, crdt::kKindCount> longest_ms_{};
   LastFold last_fold_;
   std::vector<Content> contents_;

@@ -1,5 +1,5 @@
 // How often the usual commands allocate and copy their value, from the bytes of a request to those
-// of its reply. Each is sent alone to a node without peers. Sockets and RocksDB are not counted.
+// of its reply. They are sent to a node without peers. Sockets and RocksDB are not counted.
 
 #include <gtest/gtest.h>
 
@@ -10,6 +10,7 @@
 #include "redis/conversation.h"
 #include "redis/databases.h"
 #include "redis/program.h"
+#include "redis/request_groups.h"
 #include "support/lone_machine.h"
 #include "topology/topology_text.h"
 
@@ -17,6 +18,7 @@ namespace meridian::cost {
 namespace {
 
 constexpr std::size_t kLargeValueBytes = 100'000;
+constexpr std::size_t kPipelineLength = 16;
 
 class CountedNode {
  public:
@@ -29,10 +31,14 @@ class CountedNode {
 
   // The first runs create the key, and take its partition over. Of the later ones the cheapest
   // counts, because queues allocate only now and then.
-  Work WorkOf(const std::vector<Bytes>& words) {
-    Bytes request = '*' + std::to_string(words.size()) + "\r\n";
-    for (const Bytes& word : words)
-      request += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+  Work WorkOf(const std::vector<Bytes>& words) { return WorkOfAll({words}); }
+  Work WorkOfAll(const std::vector<std::vector<Bytes>>& pipeline) {
+    Bytes request;
+    for (const std::vector<Bytes>& words : pipeline) {
+      request += '*' + std::to_string(words.size()) + "\r\n";
+      for (const Bytes& word : words)
+        request += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    }
     for (int i = 0; i < 3; ++i) Run(request);
     return std::ranges::min({Run(request), Run(request), Run(request)}, {}, &Work::allocations);
   }
@@ -50,11 +56,14 @@ class CountedNode {
   }
 
   Work Run(const Bytes& request) {
+    groups_.clear();
     WorkDone() = {};
     conversation_.Receive(now_, request);
     for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) {
-      for (redis::Conversation::Request& one : conversation_.TakeRequests())
-        node_.Serve(now_, {{one.call}, {}, std::move(one.exchange)});
+      for (redis::RequestGroup& group : redis::GroupRequests(conversation_.TakeRequests())) {
+        node_.Serve(now_, {{groups_.size()}, {}, group.exchange});
+        groups_.push_back(std::move(group));
+      }
       EndTurns();
       if (conversation_.IsBusy()) Pass();
     }
@@ -80,7 +89,7 @@ class CountedNode {
       WorkDone() = before_the_disk;
       if (output.writes.id != BatchId{}) node_.Durable(now_, output.writes.id);
       for (const Answer& answer : output.replies)
-        conversation_.OnAnswer(now_, answer.tag.value, 0, answer.body);
+        AnswerGroup(conversation_, now_, std::exchange(groups_[answer.tag.value], {}), answer.body);
       for (Outgoing& outgoing : output.messages) node_.Receive(now_, std::move(outgoing.message));
     }
   }
@@ -92,6 +101,7 @@ class CountedNode {
   node::RingNode node_;
   redis::Surroundings around_;
   redis::Conversation conversation_{around_, {}, {}};
+  std::vector<redis::RequestGroup> groups_;  // The tags of the requests are their places here.
 };
 
 class CommandCountsTest : public testing::Test, public CountedNode {};
@@ -102,6 +112,42 @@ TEST_F(CommandCountsTest, Allocations) {
   EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 30U);
   EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 70U);
   EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 70U);
+}
+
+// Each word that ends with a colon stands for another key in each command.
+std::vector<std::vector<Bytes>> PipelineOf(const std::vector<Bytes>& words) {
+  std::vector<std::vector<Bytes>> pipeline(kPipelineLength, words);
+  std::size_t key = 0;
+  for (std::vector<Bytes>& command : pipeline) {
+    for (Bytes& word : command) {
+      if (word.ends_with(':')) word += std::to_string(key++ % kPipelineLength);
+    }
+  }
+  return pipeline;
+}
+
+TEST(PipelineCountsTest, CachedKeysNeedNoReadAndFewAllocations) {
+  struct Budget {
+    std::vector<Bytes> words;
+    std::uint64_t merged;  // These are the allocations of one command.
+    std::uint64_t in_home;
+  };
+  const Bytes value(100, 'x');
+  std::vector<Bytes> mget(11, "s:");
+  mget[0] = "MGET";
+  const Budget budgets[] = {{{"SET", "s:", value}, 33, 39}, {{"HSET", "h:", "f", value}, 41, 44},
+                            {{"INCR", "c:"}, 44, 32},       {{"GET", "s:"}, 9, 19},
+                            {{"HGETALL", "h:"}, 15, 22},    {mget, 200, 45}};
+  for (const bool is_home : {false, true}) {
+    CountedNode node(std::get<topology::Topology>(
+        topology::ParseTopology("epoch: 1\n" + (is_home ? HomeTopologyText() : TopologyText()))));
+    for (const Budget& budget : budgets) {
+      SCOPED_TRACE(budget.words[0] + (is_home ? " in a home" : ""));
+      const Work work = node.WorkOfAll(PipelineOf(budget.words));
+      EXPECT_LE(work.allocations / kPipelineLength, is_home ? budget.in_home : budget.merged);
+      EXPECT_LT(work.rows_read, kPipelineLength / 2U);
+    }
+  }
 }
 
 TEST_F(CommandCountsTest, CopiesOfTheValue) {

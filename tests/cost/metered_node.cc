@@ -69,16 +69,6 @@ redis::Database DatabaseOf(const std::string& space, bool is_home) {
   return database;
 }
 
-std::string HomeTopologyText() {
-  const std::string text = TopologyText();
-  return text.substr(0, text.find("placements:")) + R"(placements:
-  here: {id: 1, replicas: {here: 1}, home: here}
-namespaces:
-  default: {id: 1, placement: here, database: 0}
-  small: {id: 2, placement: here, database: 1}
-)";
-}
-
 Bytes RespOf(const std::string& pipeline) {
   Bytes resp;
   for (const std::string& command : Split(pipeline, ';')) {
@@ -117,6 +107,16 @@ placements:
 namespaces:
   default: {id: 1, placement: here, policy: lww, allow_flush: true, changes: 1m}
   small: {id: 2, placement: here, policy: lww, allow_flush: true}
+)";
+}
+
+std::string HomeTopologyText() {
+  const std::string text = TopologyText();
+  return text.substr(0, text.find("placements:")) + R"(placements:
+  here: {id: 1, replicas: {here: 1}, home: here}
+namespaces:
+  default: {id: 1, placement: here, database: 0}
+  small: {id: 2, placement: here, database: 1}
 )";
 }
 

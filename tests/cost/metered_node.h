@@ -24,6 +24,8 @@ std::vector<std::string> Split(const std::string& text, char separator);
 
 // The topology file of the node.
 std::string TopologyText();
+// Returns the same with a home.
+std::string HomeTopologyText();
 
 class MeteredNode {
  public:

@@ -41,6 +41,27 @@ TEST(KeyCountTest, ReadsNoKeysOfAnyType) {
   }
 }
 
+std::uint64_t RowsReadByIndex(ManyKeys& store) {
+  store.s.RunFor(std::chrono::seconds(2));
+  return store.s.cluster().ring_node(Scenario::Node(1, 1)).replica().keys().rows_read();
+}
+
+TEST(KeyCountTest, AReplacedFieldOrCountNeedsNoRecountUnlessItsKeyHasAHeader) {
+  for (const auto& [command, rest] : {std::pair("HSET", "a 1"), std::pair("INCRBY", "5")}) {
+    SCOPED_TRACE(command);
+    ManyKeys store(1);
+    for (int i = 0; i < 2; ++i) store.Fill(command, 50, rest);
+    const std::uint64_t before = RowsReadByIndex(store);
+    store.Fill(command, 50, rest);
+    EXPECT_EQ(RowsReadByIndex(store), before);
+    store.Fill("EXPIRE", 20, "1");
+    store.s.RunFor(std::chrono::seconds(3));
+    EXPECT_EQ(store.Say(1, "DBSIZE"), "30");
+    store.Fill(command, 50, rest);
+    ExpectCountWithoutReads(store, 50, 0);
+  }
+}
+
 // One node, whose checkpoints are so rare that a test can work between two of them.
 class KeyCountAfterRestartTest : public testing::Test {
  protected:

@@ -42,7 +42,9 @@ struct LoneNode {
     return row;
   }
   KeyRequest Ask(const api::KeyCommand& command) {
-    return std::get<KeyRequest>(Resolve(node.ring, signer, command));
+    KeyRequest request{command};
+    MERIDIAN_CHECK(!Resolve(node.ring, signer, request));
+    return request;
   }
 
   local::LocalNode node{1, {}, LoneTopology()};

@@ -59,50 +59,55 @@ void BatchRun::JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& b
 
 // The dots of a batch are of one actor, so only its first write can change the actor.
 bool BatchRun::MayMintOver(const RangeDecision& decided) {
-  if (decided.decision.writes.empty()) return true;
-  const crdt::RowKey& key = decided.keys.front();
-  const crdt::PartitionKey partition = replica_.ring().PartitionOfToken(key.placement, key.token());
   for (const BatchWrite& write : decided.decision.writes) {
     const crdt::Context& context = decided.before[write.key].context;
-    if (!replica_.minter().IsOutrunBy(partition, context)) continue;
-    if (!has_minted_) replica_.minter().RenewIfOutrun(partition, context);
+    if (!replica_.minter().IsOutrunBy(partition_, context)) continue;
+    if (!has_minted_) replica_.minter().RenewIfOutrun(partition_, context);
     return false;
   }
   return true;
 }
 
-std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
+bool BatchRun::Add(Moment now, PendingOrder& pending) {
   const BatchOrder& order = pending.order;
-  RangeDecision decided;
+  std::optional<RangeDecision> decided;
   const auto decide = [&] {
     rows_.TakeDamage();
-    decided = Decide(now, order, pending.has_waited);
-    spent_ += decided.spent;
-    RehearseWrites(now, order, decided);
+    spent_ += decided.emplace(Decide(now, order, pending.has_waited)).spent;
+    RehearseWrites(now, order, *decided);
   };
-  if (!pending.gate.Try(replica_.turn(), decide, kRowsAheadOfACommand)) return std::nullopt;
-  if (rows_.TakeDamage()) return BareOutcome(order, BatchStatus::kNotReady);
-  if (decided.waits) return std::nullopt;
-  if (!MayMintOver(decided)) return BareOutcome(order, BatchStatus::kNotReady);
-
-  BatchDecision& decision = decided.decision;
-  BatchOutcome outcome =
-      BareOutcome(order, decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet);
+  if (!pending.gate.Try(replica_.turn(), decide, kRowsAheadOfACommand)) return false;
+  const bool is_damaged = rows_.TakeDamage();
+  if (!is_damaged && decided->waits) return false;
+  BatchOutcome& outcome = pending.outcome.emplace();
+  outcome.ticket = order.ticket;
+  if (is_damaged || !MayMintOver(*decided)) {
+    outcome.status = BatchStatus::kNotReady;
+    return true;
+  }
+  BatchDecision& decision = decided->decision;
+  outcome.status = decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet;
   bytes_ += api::SizeOf(decision.result);
   outcome.result = std::move(decision.result);
   outcome.only_reads = decision.only_reads;
   outcome.effects = std::move(decision.effects);
+  Mint(now, order, *decided, outcome);
+  return true;
+}
+
+void BatchRun::Mint(Moment now, const BatchOrder& order, RangeDecision& decided,
+                    BatchOutcome& outcome) {
   const bool tells_rows = !order.decide_locally;
   if (tells_rows) {
     for (const crdt::Row& row : decided.before) outcome.after.push_back(TokenOfRow(row));
   }
-  for (BatchWrite& write : decision.writes) {
+  for (BatchWrite& write : decided.decision.writes) {
     const std::size_t place = write.key;
     const crdt::RowKey& key = decided.keys[place];
     const crdt::Row& before = decided.before[place];
     if (tells_rows && place < order.keys.size() && write.value && !key.element.empty())
       JoinEra(now, key, before, write);
-    MintedRow minted = MintRow(now, replica_, clock_, key, before, std::move(write));
+    MintedRow minted = MintRow(now, replica_, clock_, partition_, key, before, std::move(write));
     has_minted_ = true;
     outcome.dots.push_back(minted.dot);
     const crdt::Row& row = rows_.Write(key, before, std::move(minted.row));
@@ -115,7 +120,6 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
     outcome.keys = std::move(decided.keys);
     outcome.before = std::move(decided.before);
   }
-  return outcome;
 }
 
 bool BatchRun::IsFull() const {

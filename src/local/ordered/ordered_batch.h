@@ -1,7 +1,7 @@
 // What is read, judged and written as one step that is in order with all others of its slot, and
 // how that ended.
 //
-//     BatchOrder{ticket, {milk}, [](const std::vector<crdt::Row>& rows) {
+//     BatchOrder{ticket, place, {milk}, [](const std::vector<crdt::Row>& rows) {
 //       return IsAbsent(rows[0]) ? BatchDecision{true, {{0, "2 litres"}}} : BatchDecision{false,
 //       {}};
 //     }}
@@ -72,13 +72,23 @@ struct OrderTerms {
   bool waits_for_copies = false;  // It is answered only once a majority has applied its rows.
 };
 
+// The key by which an order finds its sequencer and its slot.
+struct OrderPlace {
+  static OrderPlace Of(const crdt::RowKey& key) { return {key.placement, key.space, key.token()}; }
+
+  PlacementId placement;
+  NamespaceId space;
+  Token token;
+};
+
 struct BatchOrder {
   Ticket ticket;
-  std::vector<crdt::RowKey> keys;  // at least one
+  OrderPlace place;
+  std::vector<crdt::RowKey> keys;  // These are the rows for `decide`.
   std::function<BatchDecision(const std::vector<crdt::Row>&)> decide;
   Duration timeout{};
   Instant begin_by = kNever;  // then nothing may be proposed any more
-  // In the place of `decide`; then `keys` only names the slot. It is told whether it has waited.
+  // In the place of `decide` and `keys`. It is told whether it has waited.
   std::function<RangeDecision(Moment, LocalRows&, bool has_waited)> decide_locally{};
   bool may_write = true;
   OrderTerms terms{};
@@ -131,6 +141,7 @@ struct BatchCounters {
 struct PendingOrder {
   BatchOrder order;
   Instant deadline;
+  std::optional<BatchOutcome> outcome{};  // This is of its last run, unless that is proposed.
   std::vector<BatchOutcome> proposed{};
   bool has_waited = false;
   ReadGate gate{};

@@ -32,52 +32,47 @@ void Ordering::Load(Moment now) {
   voter_.Load(now);
 }
 
-crdt::PartitionKey Ordering::PartitionOf(const BatchOrder& order) const {
-  return ring_.PartitionOfToken(order.keys.front().placement, order.keys.front().token());
-}
-
-void Ordering::Run(Moment now, BatchOrder order) {
-  MERIDIAN_CHECK(!order.keys.empty());
-  const crdt::PartitionKey partition = PartitionOf(order);
-  std::optional<BatchOutcome> refusal;
-  if (!MayPropose(replica_, partition)) {
-    refusal = BareOutcome(order, BatchStatus::kNotReady);
-  } else if (context_.orders.size() >= kPendingOrdersMax) {
-    refusal = BareOutcome(order, BatchStatus::kOverloaded);
-  } else {
-    refusal =
-        RefusalForTooFew(ring_, liveness_, partition, SequencerOf(partition).writers(), order);
-  }
-  if (refusal) return context_.outcomes.push_back(*std::move(refusal));
+void Ordering::Run(Moment now, BatchOrder&& order) {
+  const crdt::PartitionKey partition =
+      ring_.PartitionOfToken(order.place.placement, order.place.token);
+  std::vector<BatchOutcome>& outcomes = context_.outcomes;
+  if (!MayPropose(replica_, partition))
+    return outcomes.push_back(BareOutcome(order, BatchStatus::kNotReady));
+  if (context_.orders.size() >= kPendingOrdersMax)
+    return outcomes.push_back(BareOutcome(order, BatchStatus::kOverloaded));
+  Sequencer& sequencer = SequencerOf(partition);
+  if (auto refusal = RefusalForTooFew(ring_, liveness_, partition, sequencer.writers(), order))
+    return outcomes.push_back(*std::move(refusal));
   ++context_.counters.batches;
   const Instant deadline = std::min(now.monotonic + order.timeout, order.begin_by);
-  Add({std::move(order), deadline});
-}
-
-void Ordering::Add(PendingOrder pending) {
-  Sequencer& sequencer = Activate(PartitionOf(pending.order));
-  deadlines_.Arm(pending.deadline, ++last_id_);
-  context_.orders.emplace_hint(context_.orders.end(), last_id_, std::move(pending));
-  sequencer.Add(last_id_);
+  deadlines_.Arm(deadline, ++last_id_);
+  context_.orders.Add(last_id_, std::move(order), deadline);
+  Activate(sequencer).Add(last_id_);
 }
 
 Sequencer& Ordering::SequencerOf(crdt::PartitionKey partition) {
   return sequencers_.FindOrAdd(partition, context_, partition);
 }
 
-Sequencer& Ordering::Activate(crdt::PartitionKey partition) {
-  Sequencer& sequencer = SequencerOf(partition);
-  active_.try_emplace(partition, &sequencer);
+Sequencer& Ordering::Activate(Sequencer& sequencer) {
+  if (!sequencer.is_active()) active_.push_back(&sequencer);
+  sequencer.SetActive(true);
   return sequencer;
+}
+
+Sequencer* Ordering::FindActive(crdt::PartitionKey partition) {
+  Sequencer* const sequencer = sequencers_.Find(partition);
+  return sequencer != nullptr && sequencer->is_active() ? sequencer : nullptr;
 }
 
 void Ordering::Advance(Moment now) {
   for (; !context_.queued.empty() && !context_.IsTurnFull(); context_.queued.pop_front()) {
     SequencerOf(context_.queued.front()).RunQueued(now);
   }
-  for (const auto& [partition, sequencer] : active_) sequencer->Advance(now);
+  for (Sequencer* const sequencer : active_) sequencer->Advance(now);
   context_.spent_in_turn = {};
-  std::erase_if(active_, [](const auto& active) { return active.second->IsIdle(); });
+  for (Sequencer* const sequencer : active_) sequencer->SetActive(!sequencer->IsIdle());
+  std::erase_if(active_, [](const Sequencer* sequencer) { return !sequencer->is_active(); });
 }
 
 void Ordering::OnCall(Moment, ProcessId from, const OrderCall& call) {
@@ -90,8 +85,7 @@ void Ordering::OnCall(Moment, ProcessId from, const OrderCall& call) {
 void Ordering::OnCall(Moment now, ProcessId from, VoteCall call) {
   using Kind = VoteCall::Kind;
   if (std::max(call.ballot, call.vote.promised).round > kBallotRoundMax) return;
-  const auto active = active_.find(call.partition);
-  Sequencer* const own = active == active_.end() ? nullptr : active->second;
+  Sequencer* const own = FindActive(call.partition);
   switch (call.kind) {
     case Kind::kTold: return learner_.OnTold(now, {from.number}, std::move(call));
     case Kind::kTell:
@@ -128,8 +122,8 @@ void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
   if (call.promised.round > kBallotRoundMax) return;
   if (call.kind == BarrierCall::Kind::kConfirm || call.kind == BarrierCall::Kind::kPull) {
     if (const auto answer = voter_.Answer(now, call)) turn_.Send(from, Pack(*answer));
-  } else if (const auto active = active_.find(call.partition); active != active_.end()) {
-    active->second->OnBarrierAnswer(now, {from.number}, std::move(call));
+  } else if (Sequencer* const own = FindActive(call.partition)) {
+    own->OnBarrierAnswer(now, {from.number}, std::move(call));
   }
 }
 
@@ -162,21 +156,21 @@ bool Ordering::OnReceiptAck(const ReceiptAck& ack) {
 
 bool Ordering::OnReplicateAck(NodeId from, std::uint64_t id) {
   return std::ranges::any_of(
-      active_, [&](const auto& active) { return active.second->OnReplicateAck(from, id); });
+      active_, [&](Sequencer* sequencer) { return sequencer->OnReplicateAck(from, id); });
 }
 
 void Ordering::OnDurable(Moment now, BatchId up_to) {
   voter_.OnDurable(up_to);
-  for (const auto& [partition, sequencer] : active_) sequencer->OnDurable(now, up_to);
+  for (Sequencer* const sequencer : active_) sequencer->OnDurable(now, up_to);
 }
 
 void Ordering::OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) {
-  for (const auto& [partition, sequencer] : active_) sequencer->OnPrefetched(ids);
+  for (Sequencer* const sequencer : active_) sequencer->OnPrefetched(ids);
 }
 
 void Ordering::GiveUpParked(const std::function<bool(crdt::PartitionKey)>& has_fitter_replica) {
-  for (const auto& [partition, sequencer] : active_) {
-    if (has_fitter_replica(partition)) sequencer->GiveUpParked();
+  for (Sequencer* const sequencer : active_) {
+    if (has_fitter_replica(sequencer->partition())) sequencer->GiveUpParked();
   }
 }
 
@@ -189,12 +183,12 @@ void Ordering::FollowView(Moment now) {
 void Ordering::Tick(Moment now) {
   learner_.Tick(now);
   for (const std::uint64_t id : deadlines_.DueBy(now.monotonic)) {
-    const auto at = context_.orders.find(id);
-    const bool is_awaited = at != context_.orders.end() && now.monotonic < at->second.awaited_until;
-    is_awaited ? deadlines_.Arm(at->second.awaited_until, id)
-               : context_.Fail(id, BatchStatus::kTimedOut);
+    const PendingOrder* const pending = context_.orders.Find(id);
+    if (pending == nullptr) continue;
+    now.monotonic < pending->awaited_until ? deadlines_.Arm(pending->awaited_until, id)
+                                           : context_.Fail(id, BatchStatus::kTimedOut);
   }
-  for (const auto& [partition, sequencer] : active_) sequencer->Tick(now);
+  for (Sequencer* const sequencer : active_) sequencer->Tick(now);
   if (HasVotesToWatch() && now.monotonic >= next_look_) LookAtVotes(now);
   const OpenVotes& open = replica_.open_votes();
   for (const auto partition : open.AwaitedAndCastBefore(now.monotonic - kNoticePatience)) {
@@ -219,18 +213,18 @@ void Ordering::LookAtVotes(Moment now) {
 
 // An open vote may have been answered, so even a region that serves no more finishes it.
 void Ordering::Recover(Moment now, crdt::PartitionKey partition) {
-  if (active_.contains(partition) || !replica_.HasStarted() || replica_.IsReadOnly()) return;
+  if (FindActive(partition) != nullptr || !replica_.HasStarted() || replica_.IsReadOnly()) return;
   // The rows may well have come, and wait for this disk. A takeover would only disturb the peers.
   if (liveness_.HealthOf({ring_.self().number}).is_disk_hung) return;
   if (MayPropose(replica_, partition) || replica_.open_votes().DotsOf(partition) != nullptr) {
-    Activate(partition).Recover(now.monotonic + kRecoveryPatience);
+    Activate(SequencerOf(partition)).Recover(now.monotonic + kRecoveryPatience);
   }
 }
 
 Instant Ordering::NextDeadline() const {
   Instant next = std::min(learner_.NextDeadline(), deadlines_.Next());
   if (HasVotesToWatch()) next = std::min(next, next_look_);
-  for (const auto& [partition, sequencer] : active_) {
+  for (Sequencer* const sequencer : active_) {
     next = std::min(next, sequencer->NextDeadline());
   }
   return next;

@@ -7,7 +7,6 @@
 
 #pragma once
 
-#include <map>
 #include <vector>
 
 #include "base/timer_queue.h"
@@ -34,7 +33,7 @@ class Ordering final : public Part {
   const PartitionVoter& voter() const { return voter_; }
 
   // Requires keys of one slot, which this region holds.
-  void Run(Moment now, BatchOrder order);
+  void Run(Moment now, BatchOrder&& order);
   void Advance(Moment now);
   std::vector<BatchOutcome> TakeOutcomes() { return std::exchange(context_.outcomes, {}); }
   Minter& minter() { return replica_.minter(); }
@@ -70,11 +69,11 @@ class Ordering final : public Part {
   std::uint64_t takeovers() const { return context_.takeovers; }
 
  private:
-  crdt::PartitionKey PartitionOf(const BatchOrder& order) const;
   void AnswerAsVoter(Moment now, ProcessId from, VoteCall call);
-  void Add(PendingOrder pending);
   Sequencer& SequencerOf(crdt::PartitionKey partition);
-  Sequencer& Activate(crdt::PartitionKey partition);
+  Sequencer& Activate(Sequencer& sequencer);
+  // Returns null unless the partition has an active sequencer.
+  Sequencer* FindActive(crdt::PartitionKey partition);
   bool HasVotesToWatch() const;
   void LookAtVotes(Moment now);
   void Recover(Moment now, crdt::PartitionKey partition);
@@ -89,7 +88,7 @@ class Ordering final : public Part {
   VoteLearner learner_{ring_, turn_, replica_, slot_voter_, voter_};
   SequencerContext context_;
   crdt::PartitionMap<Sequencer> sequencers_;
-  std::map<crdt::PartitionKey, Sequencer*> active_;  // those that are not idle
+  std::vector<Sequencer*> active_;  // These are not idle.
   std::uint64_t last_id_ = 0;
   TimerQueue deadlines_;  // of orders
   Instant next_look_{};

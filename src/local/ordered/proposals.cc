@@ -46,10 +46,10 @@ std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const L
   return outcome;
 }
 
-MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const crdt::RowKey& key,
-                  const crdt::Row& held, BatchWrite write, std::optional<crdt::Dot> dot) {
+MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock,
+                  crdt::PartitionKey partition, const crdt::RowKey& key, const crdt::Row& held,
+                  BatchWrite write, std::optional<crdt::Dot> dot) {
   const topology::Ring& ring = replica.ring();
-  const crdt::PartitionKey partition = ring.PartitionOfToken(key.placement, key.token());
   // A home's log has rows of no namespace, and brings some of those that this region lacks.
   const topology::Namespace* const space = ring.topology().FindNamespace(key.space);
   const crdt::Policy policy = space != nullptr ? space->policy : crdt::Policy::kLww;

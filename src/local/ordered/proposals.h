@@ -28,8 +28,9 @@ struct MintedRow {
   crdt::Dot dot;
   crdt::Row row;
 };
-MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const crdt::RowKey& key,
-                  const crdt::Row& held, BatchWrite write, std::optional<crdt::Dot> dot = {});
+MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock,
+                  crdt::PartitionKey partition, const crdt::RowKey& key, const crdt::Row& held,
+                  BatchWrite write, std::optional<crdt::Dot> dot = {});
 
 // How long a node waits after it was outbid so many times. It differs from the other node's pause.
 Duration PauseOf(const OrderBallot& ballot, unsigned rounds);

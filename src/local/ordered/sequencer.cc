@@ -12,11 +12,12 @@ namespace {
 
 constexpr Duration kRunPostponedAgain = std::chrono::milliseconds(5);
 constexpr std::size_t kReceiptBytesMax = 1024;
+constexpr std::size_t kOutcomesOfAUsualTurn = 128;
 constexpr Duration kMintAgain = std::chrono::milliseconds(20);
 constexpr Duration kYieldedAtMost = std::chrono::seconds(3);
 
 std::uint64_t LaneOf(const PendingOrder& pending) {
-  return pending.order.keys.front().token().value;
+  return pending.order.place.token.value;
 }
 
 // Only a transaction's answer can be made from its result alone.
@@ -67,18 +68,19 @@ void CheckReceipt(const OrderTerms& terms, const BatchOutcome& outcome, const Re
 
 }  // namespace
 
-void SequencerContext::End(std::uint64_t id, BatchOutcome outcome) {
-  if (orders.erase(id) == 0) return;
+void SequencerContext::End(std::uint64_t id, BatchOutcome&& outcome) {
   if (outcome.status == BatchStatus::kNotMet) ++counters.not_met;
   if (outcome.status == BatchStatus::kTimedOut) ++counters.timeouts;
+  if (outcomes.empty()) outcomes.reserve(std::min(orders.size(), kOutcomesOfAUsualTurn));
   outcomes.push_back(std::move(outcome));
+  orders.Erase(id);
 }
 
 void SequencerContext::Fail(std::uint64_t id, BatchStatus status) {
-  const auto pending = orders.find(id);
-  if (pending == orders.end()) return;
-  BatchOutcome outcome = BareOutcome(pending->second.order, status);
-  outcome.maybe = !pending->second.proposed.empty();
+  const PendingOrder* const pending = orders.Find(id);
+  if (pending == nullptr) return;
+  BatchOutcome outcome = BareOutcome(pending->order, status);
+  outcome.maybe = !pending->proposed.empty();
   End(id, std::move(outcome));
 }
 
@@ -157,7 +159,7 @@ void Sequencer::LogTakeover() const {
 
 void Sequencer::Add(std::uint64_t id) {
   waiting_.push_back(id);
-  patient_until_ = std::max(patient_until_, context_.orders.at(id).deadline);
+  patient_until_ = std::max(patient_until_, context_.orders.At(id).deadline);
 }
 
 void Sequencer::Recover(Instant until) {
@@ -168,7 +170,7 @@ void Sequencer::Recover(Instant until) {
 
 void Sequencer::Advance(Moment now) {
   if (phase_ != Phase::kIdle) return;
-  std::erase_if(waiting_, [&](std::uint64_t id) { return !context_.orders.contains(id); });
+  std::erase_if(waiting_, [&](std::uint64_t id) { return context_.orders.Find(id) == nullptr; });
   if (!HasWork()) return void(times_outbid_ = 0);
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
   if (leads_ && context_.voter.Promised(partition_) != ballot_) StopLeading(Reason::kOutbid);
@@ -290,9 +292,7 @@ void Sequencer::AllowTimeForRows(Moment now) {
   if (extra == Duration{}) return;
   slow_until_ = now.monotonic + extra;
   patient_until_ = std::max(patient_until_, slow_until_);
-  for (const Ran& ran : batch_) {
-    context_.orders.at(ran.id).awaited_until = slow_until_;
-  }
+  for (const std::uint64_t id : batch_) context_.orders.At(id).awaited_until = slow_until_;
 }
 
 void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name) {
@@ -338,14 +338,15 @@ void Sequencer::Run(Moment now) {
   if (promised > ballot_) return OnOutbid(now, promised);
   new_receipts_.clear();
   first_dot_.reset();
-  BatchRun run(context_.replica, context_.turn, context_.clock);
+  BatchRun run(context_.replica, context_.turn, context_.clock, partition_);
   const bool may_propose = MayPropose(context_.replica, partition_);
   bool waits_to_mint = false;
   std::uint64_t minted = 0;
   for (; closed_ != 0 && !run.IsFull(); --closed_, waiting_.pop_front()) {
-    const auto at = context_.orders.find(waiting_.front());
-    if (at == context_.orders.end() || EndIfWritten(at->first, at->second)) continue;
-    auto& [id, pending] = *at;
+    const std::uint64_t id = waiting_.front();
+    PendingOrder* const found = context_.orders.Find(id);
+    if (found == nullptr || EndIfWritten(id, *found)) continue;
+    PendingOrder& pending = *found;
     if (!may_propose || now.monotonic >= pending.deadline) {
       context_.Fail(id, may_propose ? BatchStatus::kTimedOut : BatchStatus::kNotReady);
       continue;
@@ -356,21 +357,22 @@ void Sequencer::Run(Moment now) {
     if (phase_ == Phase::kReported && !quorums_.is_alone)
       CheckReport(pending.order.terms, ballot_, log().Seen(partition_));
     const bool is_behind = !parked_.empty() && parked_.Holds(LaneOf(pending));
-    std::optional<BatchOutcome> outcome = is_behind ? std::nullopt : RunOnce(now, run, pending);
-    if (!outcome) {
+    if (is_behind || !RunOnce(now, run, pending)) {
       SetAside(now, id, pending);
       continue;
     }
-    CheckReceipt(pending.order.terms, *outcome, receipts_);
-    if (!outcome->dots.empty()) {
-      if (!first_dot_) first_dot_ = outcome->dots.front();
+    BatchOutcome& outcome = pending.outcome.value();
+    CheckReceipt(pending.order.terms, outcome, receipts_);
+    if (!outcome.dots.empty()) {
+      if (!first_dot_) first_dot_ = outcome.dots.front();
       // The dots of a batch are of one actor, and leave no gap.
-      minted += outcome->dots.size();
-      MERIDIAN_CHECK(outcome->dots.back().actor == first_dot_->actor);
-      MERIDIAN_CHECK(outcome->dots.back().sequence + 1 == first_dot_->sequence + minted);
-      pending.proposed.push_back(std::exchange(*outcome, {}));
+      minted += outcome.dots.size();
+      MERIDIAN_CHECK(outcome.dots.back().actor == first_dot_->actor);
+      MERIDIAN_CHECK(outcome.dots.back().sequence + 1 == first_dot_->sequence + minted);
+      pending.proposed.push_back(std::move(outcome));
+      pending.outcome.reset();
     }
-    batch_.push_back({id, *std::move(outcome)});
+    batch_.push_back(id);
   }
   context_.spent_in_turn += run.spent();
   if (batch_.empty()) {
@@ -383,26 +385,28 @@ void Sequencer::Run(Moment now) {
   EndRun(now, run.TakeRows());
 }
 
-std::optional<BatchOutcome> Sequencer::RunOnce(Moment now, BatchRun& run, PendingOrder& pending) {
+bool Sequencer::RunOnce(Moment now, BatchRun& run, PendingOrder& pending) {
   const std::optional<Attempt>& attempt = pending.order.terms.attempt;
   if (const Bytes* const kept = attempt ? receipts_.Find(attempt->command) : nullptr) {
-    return OutcomeOfReceipt(pending.order, *kept);
+    pending.outcome = OutcomeOfReceipt(pending.order, *kept);
+    return true;
   }
-  std::optional<BatchOutcome> outcome = run.Add(now, pending);
-  if (!attempt || !outcome || outcome->status == BatchStatus::kNotReady) return outcome;
-  if (attempt->is_retry || !outcome->dots.empty()) {
-    receipts_.Add(now.monotonic, *attempt, AnswerToKeep(pending.order, *outcome));
+  if (!run.Add(now, pending)) return false;
+  const BatchOutcome& outcome = pending.outcome.value();
+  if (attempt && outcome.status != BatchStatus::kNotReady &&
+      (attempt->is_retry || !outcome.dots.empty())) {
+    receipts_.Add(now.monotonic, *attempt, AnswerToKeep(pending.order, outcome));
     new_receipts_.push_back(attempt->command);
   }
-  return outcome;
+  return true;
 }
 
 void Sequencer::EndRun(Moment now, std::vector<crdt::RowUpdate> rows) {
   std::optional<crdt::Dot> name;
   bool waits_for_copies = !FollowRing().is_of_three;
   bool is_in_doubt = false;
-  for (const Ran& ran : batch_) {
-    const PendingOrder& pending = context_.orders.at(ran.id);
+  for (const std::uint64_t id : batch_) {
+    const PendingOrder& pending = context_.orders.At(id);
     if (!pending.proposed.empty()) name = pending.proposed.back().dots.back();
     waits_for_copies = waits_for_copies || pending.order.terms.waits_for_copies;
     is_in_doubt = is_in_doubt || IsInDoubt(pending.order);
@@ -528,18 +532,18 @@ void Sequencer::Answer() {
   MERIDIAN_CHECK(has_no_round || phase_ == Phase::kValidating || phase_ == Phase::kReconfirming ||
                  phase_ == Phase::kVoting || phase_ == Phase::kWriting);
   if (!batch_.empty()) times_outbid_ = 0;
-  for (Ran& ran : batch_) {
-    const auto at = context_.orders.find(ran.id);
-    if (at == context_.orders.end()) continue;
-    std::vector<BatchOutcome>& proposed = at->second.proposed;
+  for (const std::uint64_t id : batch_) {
+    PendingOrder* const pending = context_.orders.Find(id);
+    if (pending == nullptr) continue;
+    std::vector<BatchOutcome>& proposed = pending->proposed;
     // A write is answered only after a vote or a write round.
     MERIDIAN_CHECK(proposed.empty() || phase_ == Phase::kVoting || phase_ == Phase::kWriting);
     // A change since the ballot was confirmed may be a part of a later sequencer's batch.
-    if (has_no_round && !quorums_.is_alone && !at->second.order.spans_partition) {
-      const std::uint16_t slot = SlotOfToken({LaneOf(at->second)});
+    if (has_no_round && !quorums_.is_alone && !pending->order.spans_partition) {
+      const std::uint16_t slot = SlotOfToken({LaneOf(*pending)});
       MERIDIAN_CHECK(log().slots().ChangedInRegionAt(slot) <= confirmed_at_);
     }
-    context_.End(ran.id, std::move(proposed.empty() ? ran.outcome : proposed.back()));
+    context_.End(id, std::move(proposed.empty() ? pending->outcome.value() : proposed.back()));
   }
   batch_.clear();
   Enter(Phase::kIdle);
@@ -562,7 +566,7 @@ void Sequencer::OnOutbid(Moment now, OrderBallot promised) {
 
 void Sequencer::PutBatchBack() {
   PutBack(parked_.TakeLanesWith([](std::uint64_t) { return true; }));
-  for (const Ran& ran : batch_ | std::views::reverse) waiting_.push_front(ran.id);
+  waiting_.insert(waiting_.begin(), batch_.begin(), batch_.end());
   ResumePostponed();
   batch_.clear();
   rows_.clear();
@@ -591,12 +595,12 @@ void Sequencer::FollowView() {
   Resign(Reason::kNewView);
   const bool may_propose = MayPropose(context_.replica, partition_);
   for (const std::uint64_t id : waiting_) {
-    const auto at = context_.orders.find(id);
-    if (at == context_.orders.end()) continue;
-    const NamespaceId space = at->second.order.keys.front().space;
+    const PendingOrder* const pending = context_.orders.Find(id);
+    if (pending == nullptr) continue;
+    const NamespaceId space = pending->order.place.space;
     const bool has_space =
         space == NamespaceId{} || context_.ring.topology().FindNamespace(space) != nullptr;
-    if (!has_space || (!may_propose && at->second.proposed.empty())) {
+    if (!has_space || (!may_propose && pending->proposed.empty())) {
       context_.Fail(id, BatchStatus::kNotReady);
     }
   }

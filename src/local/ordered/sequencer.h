@@ -28,6 +28,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/id_table.h"
 #include "base/parked_work.h"
 #include "local/coordinator/put_coordinator.h"
 #include "local/ordered/partition_voter.h"
@@ -46,7 +47,7 @@ struct SequencerContext {
   const Liveness& liveness;
   PartitionVoter& voter;
   crdt::HybridClock clock;
-  std::map<std::uint64_t, PendingOrder> orders{};  // One that has ended is gone from here.
+  IdTable<PendingOrder> orders{};  // One that has ended is gone from here.
   std::vector<BatchOutcome> outcomes{};
   std::vector<PutCoordinator::Minted> minted{};
   std::vector<NodeId> quick_peers{};
@@ -64,9 +65,9 @@ struct SequencerContext {
 
   bool IsTurnFull() const { return spent_in_turn >= kTimeOfAFullTurn; }
 
-  // Ends the order, unless it has ended.
-  void End(std::uint64_t id, BatchOutcome outcome);
-  // The same with a failure, which says whether the order may have been written.
+  // Requires an order that has not ended.
+  void End(std::uint64_t id, BatchOutcome&& outcome);
+  // Ends the order, unless it has ended. The failure says whether it may have been written.
   void Fail(std::uint64_t id, BatchStatus status);
 };
 
@@ -105,6 +106,10 @@ class Sequencer {
 
   // No other try of this command can come.
   void ForgetReceipt(CommandId command) { receipts_.Erase(command); }
+  // Only a sequencer that is active is told of answers and of the time.
+  bool is_active() const { return is_active_; }
+  void SetActive(bool is_active) { is_active_ = is_active; }
+  crdt::PartitionKey partition() const { return partition_; }
   bool leads() const { return leads_; }
   // Whether a replica's report can stand for a barrier.
   bool TakesReports() { return FollowRing().is_of_three; }
@@ -134,11 +139,6 @@ class Sequencer {
   };
   // Why this node does not lead the partition.
   enum class Reason : std::uint8_t { kStart, kNewView, kOutbid, kOpenVote, kFailure };
-  // An order of the running batch, and what it is told if the batch succeeds.
-  struct Ran {
-    std::uint64_t id = 0;
-    BatchOutcome outcome;
-  };
   // Every round begins with a copy of these, which is cheaper than to make them anew.
   struct Quorums {
     std::optional<std::uint64_t> view{};
@@ -202,8 +202,8 @@ class Sequencer {
   void Run(Moment now);
   // True if the order has ended, because an earlier run of it was written.
   bool EndIfWritten(std::uint64_t id, PendingOrder& pending);
-  // Returns nothing if the order has to wait.
-  std::optional<BatchOutcome> RunOnce(Moment now, BatchRun& run, PendingOrder& pending);
+  // Returns false if the order has to wait, and else leaves its outcome with it.
+  bool RunOnce(Moment now, BatchRun& run, PendingOrder& pending);
   void EndRun(Moment now, std::vector<crdt::RowUpdate> rows);
   void AllowTimeForRows(Moment now);
   // These two apply the rows. The first answers at once, and the second once a majority has them.
@@ -224,13 +224,14 @@ class Sequencer {
   const crdt::PartitionKey partition_;
   Phase phase_ = Phase::kIdle;
   std::deque<std::uint64_t> waiting_;
-  std::size_t closed_ = 0;  // So many of the waiting orders came before the barrier.
-  std::vector<Ran> batch_;
+  std::size_t closed_ = 0;            // So many of the waiting orders came before the barrier.
+  std::vector<std::uint64_t> batch_;  // These orders have run, and wait for the batch to succeed.
   std::vector<std::uint64_t> postponed_;  // These wait until a large key has been counted.
   Instant slow_until_{};
   Instant resume_at_ = kNever;
   ParkedWork<std::uint64_t> parked_;  // These wait for the disk. The lanes are tokens.
   bool recovers_ = false;
+  bool is_active_ = false;
   Instant patient_until_{};  // Then nobody waits for it any more.
 
   OrderBallot ballot_;

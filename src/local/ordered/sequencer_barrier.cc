@@ -13,7 +13,7 @@ constexpr std::uint64_t kFarBehind = 2000;
 constexpr unsigned kEarlierVotesMetMax = 3;
 
 std::uint16_t SlotOfOrder(const BatchOrder& order) {
-  return SlotOfToken(order.keys.front().token());
+  return SlotOfToken(order.place.token);
 }
 
 std::vector<std::uint16_t> DistinctSlots(std::vector<std::uint16_t> slots) {
@@ -51,7 +51,7 @@ bool Sequencer::MayRunAtOnce() const {
 
 bool Sequencer::NeedsBarrier() {
   const auto is_reported = [&](std::uint64_t id) {
-    return IsReported(context_.orders.at(id).order);
+    return IsReported(context_.orders.At(id).order);
   };
   return !FollowRing().is_alone &&
          !(quorums_.is_of_three && std::ranges::all_of(waiting_, is_reported));
@@ -60,9 +60,9 @@ bool Sequencer::NeedsBarrier() {
 std::vector<std::uint16_t> Sequencer::SlotsOfBatch() const {
   std::vector<std::uint16_t> slots;
   slots.reserve(batch_.size());
-  for (const Ran& ran : batch_) {
-    const auto at = context_.orders.find(ran.id);
-    if (at != context_.orders.end()) slots.push_back(SlotOfOrder(at->second.order));
+  for (const std::uint64_t id : batch_) {
+    const PendingOrder* const pending = context_.orders.Find(id);
+    if (pending != nullptr) slots.push_back(SlotOfOrder(pending->order));
   }
   return DistinctSlots(std::move(slots));
 }
@@ -74,7 +74,7 @@ std::vector<std::uint16_t> Sequencer::SlotsOfBarrier() const {
   if (phase_ == Phase::kReconfirming) return {0};  // Its dots are not looked at.
   if (phase_ == Phase::kValidating) return SlotsOfBatch();
   for (const std::uint64_t id : waiting_) {
-    slots.push_back(SlotOfOrder(context_.orders.at(id).order));
+    slots.push_back(SlotOfOrder(context_.orders.At(id).order));
   }
   // These may join the batch, and those that a speculative run has parked have had no barrier.
   parked_.VisitLanes([&](std::uint64_t token) { slots.push_back(SlotOfToken({token})); });

@@ -34,7 +34,7 @@ bool Sequencer::MaySpeculate(Instant now) const {
   if (log().Seen(partition_).entries().size() > kOfferedActorsMax) return false;
   bool may_write = false;
   for (const std::uint64_t id : waiting_) {
-    const BatchOrder& order = context_.orders.at(id).order;
+    const BatchOrder& order = context_.orders.At(id).order;
     if (order.spans_partition || (order.terms.report && !IsReported(order))) return false;
     may_write = may_write || order.may_write;
   }
@@ -56,8 +56,8 @@ void Sequencer::Offer(Moment now, VoteCall call) {
     call.check.voters.push_back(Actor::Of(context_.ring.self().region, node, incarnation));
   }
   // The voters check the slots that the batch has only read, too.
-  for (const Ran& ran : batch_) {
-    const Token token = context_.orders.at(ran.id).order.keys.front().token();
+  for (const std::uint64_t id : batch_) {
+    const Token token = context_.orders.At(id).order.place.token;
     MERIDIAN_CHECK(std::ranges::binary_search(call.check.slots, SlotOfToken(token)));
   }
   context_.voter.NoteOwnOffer(call);
@@ -109,12 +109,12 @@ void Sequencer::DiscardRun() {
   ++context_.second_runs;
   if (first_dot_) context_.replica.minter().RewindOrdered(partition_, *first_dot_);
   for (const CommandId command : new_receipts_) receipts_.Withdraw(command);
-  for (const Ran& ran : batch_) {
-    const auto at = context_.orders.find(ran.id);
-    if (at == context_.orders.end() || at->second.proposed.empty()) continue;
-    at->second.proposed.clear();
+  for (const std::uint64_t id : batch_) {
+    PendingOrder* const pending = context_.orders.Find(id);
+    if (pending == nullptr || pending->proposed.empty()) continue;
+    pending->proposed.clear();
     // Its second run must not be answered from the receipt of the first.
-    const std::optional<Attempt>& attempt = at->second.order.terms.attempt;
+    const std::optional<Attempt>& attempt = pending->order.terms.attempt;
     MERIDIAN_CHECK(!attempt || receipts_.Find(attempt->command) == nullptr);
   }
   PutBatchBack();

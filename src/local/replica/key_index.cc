@@ -28,6 +28,15 @@ bool IsLastingValue(const crdt::Row& row) {
   return only.HasClientValue() && only.expires_ms == 0 && only.lineage.deadline_ms == 0;
 }
 
+// Requires a key without header and fold. A cell of a field may still be hidden by its timers.
+bool ShowsForGood(ByteView element, const crdt::Row& row) {
+  static const types::KeyView kWithoutHeaders;
+  if (!IsLastingValue(row)) return false;
+  const crdt::Kind kind = crdt::KindOf(element);
+  if (kind == crdt::Kind::kCounter) return kWithoutHeaders.ReadCell(kind, row).is_visible;
+  return crdt::IsCollection(kind) && types::EntryOf(element) == element;
+}
+
 // Returns one of the 2^bits equal parts of all tokens.
 TokenSpan TokensOfPart(std::uint64_t part, unsigned bits) {
   const std::uint64_t first = bits == 0 ? 0 : part << (64 - bits);
@@ -202,9 +211,14 @@ KeyIndex::Partition* KeyIndex::Follower(crdt::PartitionKey key, Token token) {
   return nullptr;
 }
 
-void KeyIndex::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {
+void KeyIndex::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after,
+                        bool is_ungoverned) {
   if (!IsOn()) return;
-  if (!crdt::ElementOf(storage_key).empty()) return OnUnknownChange(storage_key);
+  if (const ByteView element = crdt::ElementOf(storage_key); !element.empty()) {
+    if (!is_ungoverned || !ShowsForGood(element, before) || !ShowsForGood(element, after))
+      OnUnknownChange(storage_key);
+    return;
+  }
   if (IsLastingValue(before) && IsLastingValue(after)) return;
   const crdt::PartitionKey key = PartitionOf(storage_key);
   const Token token = TokenOfRow(storage_key);

@@ -2,6 +2,7 @@
 // (docs/adr/0052-key-index.md).
 //
 //     a register changes   ──> its bucket's figures follow, without a read
+//     a field or a count is replaced in a key that cannot expire ──> they stay as they are
 //     any other row does,
 //     or a deadline passes ──> its bucket is stale ──> a KeyWalk reads it again
 //
@@ -84,8 +85,10 @@ class KeyIndex final : public Part, public LogFollower {
   // The partition is no longer held here. This may wait for the disk.
   void Forget(crdt::PartitionKey key);
 
-  // Every write of the `data` column must call one of these.
-  void OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after);
+  // Every write of the `data` column must call one of these. An element `is_ungoverned` if its key
+  // has neither a header nor a fold.
+  void OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after,
+                bool is_ungoverned = false);
   void OnUnknownChange(ByteView storage_key);
 
   // Says that a listing or a count wants the partition.

@@ -11,9 +11,8 @@ constexpr std::uint32_t kRowsOfAGlance = 8;
 
 }  // namespace
 
-crdt::Row LocalRows::Find(const crdt::RowKey& key) {
+crdt::Row LocalRows::FindAt(const Bytes& storage_key) {
   ++rows_touched_;
-  const Bytes storage_key = crdt::StorageKey(key);
   if (const auto written = written_.find(storage_key); written != written_.end()) {
     return written->second.row;
   }
@@ -23,7 +22,26 @@ crdt::Row LocalRows::Find(const crdt::RowKey& key) {
   return row == nullptr ? crdt::Row{} : *row;
 }
 
+bool LocalRows::ReadCached(ByteView value_key, const std::vector<Bytes>& elements,
+                           std::map<Bytes, crdt::Row>& rows) const {
+  std::map<Bytes, crdt::Row> found;
+  for (const Bytes& element : elements) {
+    Bytes key;
+    key.reserve(value_key.size() + element.size());
+    key.append(value_key).append(element);
+    if (written_.contains(key)) continue;
+    const crdt::Row* const row = replica_.LookInCache(key);
+    if (row == nullptr) return false;
+    found.emplace_hint(found.end(), std::move(key), *row);
+  }
+  rows.empty() ? rows.swap(found) : rows.merge(found);
+  return true;
+}
+
+// The rows of a small key enter the cache when it is read for the second time.
 Bytes LocalRows::Read(OrderRange range, std::map<Bytes, crdt::Row>& rows) {
+  const std::vector<Bytes>* const known = replica_.ElementsIn(range.from, range.to);
+  const bool is_small = known != nullptr && known->size() <= range.rows_max;
   std::optional<Bytes> stopped_at;
   std::size_t count = 0;
   std::size_t bytes = 0;
@@ -38,10 +56,16 @@ Bytes LocalRows::Read(OrderRange range, std::map<Bytes, crdt::Row>& rows) {
     if (written_.contains(key)) return true;
     std::optional<crdt::Row> row = replica_.Decoded(entry.key, entry.value);
     has_met_damage_ = has_met_damage_ || !row;
+    if (row && is_small) replica_.Cache(key, *row);
     if (row) rows.try_emplace(std::move(key), *std::move(row));
     return true;
   };
-  replica_.ScanRows(range.from, range.to, std::cref(take));
+  const ByteView value_key(range.from.data(), range.from.size() - crdt::kFirstElement.size());
+  if (is_small && ReadCached(value_key, *known, rows)) {
+    count = known->size();
+  } else {
+    replica_.ScanRows(range.from, range.to, std::cref(take));
+  }
   Bytes until = std::move(stopped_at ? *stopped_at : range.to);
   for (auto at = written_.lower_bound(range.from); at != written_.end() && at->first < until;
        ++at) {

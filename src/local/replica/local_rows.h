@@ -22,7 +22,8 @@ class LocalRows {
   // Both must outlive this object.
   LocalRows(Replica& replica, Turn& turn) : replica_(replica), turn_(turn) {}
 
-  crdt::Row Find(const crdt::RowKey& key);
+  crdt::Row Find(const crdt::RowKey& key) { return FindAt(crdt::StorageKey(key)); }
+  crdt::Row FindAt(const Bytes& storage_key);
   // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
   Bytes Read(OrderRange range, std::map<Bytes, crdt::Row>& rows);
   // `before` is what Find returns.
@@ -38,6 +39,7 @@ class LocalRows {
   std::optional<types::Tally> TallyOf(const crdt::RowKey& key, crdt::Kind kind, SummaryNeed need);
   // Returns what is known of a set, map or counter without waiting: all of it, or its first rows.
   types::Extent GlanceAt(const crdt::RowKey& key, crdt::Kind kind, const types::KeyView& view);
+  Replica& replica() const { return replica_; }
   // These three lack the writes of the batch.
   KeySummaries& stored() { return replica_.summaries(); }
   CounterSums& stored_sums() { return replica_.sums(); }
@@ -52,6 +54,9 @@ class LocalRows {
   std::vector<crdt::RowUpdate> TakeWritten();
 
  private:
+  // Adds the stored rows of a small key from the cache, or nothing if that lacks any of them.
+  bool ReadCached(ByteView value_key, const std::vector<Bytes>& elements,
+                  std::map<Bytes, crdt::Row>& rows) const;
   bool HasWritten(const crdt::RowKey& key, crdt::Kind kind) const;
   void UpdateTally(const crdt::RowKey& key, const Bytes& storage_key, const crdt::Row& before,
                    const crdt::Row& after);

@@ -27,8 +27,7 @@ Bytes LogKey(crdt::PartitionKey partition, const crdt::Dot& dot) {
   Bytes key;
   key.reserve(kLogKeyBytes);
   AppendPartition(key, partition);
-  AppendBigEndian(key, dot.actor.packed);
-  AppendBigEndian(key, dot.sequence);
+  AppendBigEndian(key, dot.actor.packed, dot.sequence);
   return key;
 }
 

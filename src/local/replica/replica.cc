@@ -43,6 +43,12 @@ std::size_t ConcurrentIn(const crdt::Row& row) {
          static_cast<std::size_t>(std::ranges::count_if(row.versions, &crdt::Version::is_header));
 }
 
+bool IsRangeOfAllElements(ByteView from, ByteView to) {
+  if (crdt::ElementOf(from) != crdt::kFirstElement) return false;
+  const ByteView value_key = from.substr(0, from.size() - crdt::kFirstElement.size());
+  return to.starts_with(value_key) && to.substr(value_key.size()) == crdt::kEndOfElements;
+}
+
 // A stored row forgets nothing (rule 1), and gains only versions that were not seen before (rule
 // 4).
 void CheckJoin(const crdt::Row& stored, const crdt::Row& joined, std::size_t new_dots) {
@@ -95,20 +101,39 @@ void Replica::RehearseHeader(ByteView storage_key) {
   Look(life + crdt::LifeElement(kind), scratch);
 }
 
-// Most keys are strings, and every write of one asks whether it has other types.
+const std::vector<Bytes>* Replica::ElementsIn(ByteView from, ByteView to) const {
+  if (!IsRangeOfAllElements(from, to)) return nullptr;
+  return cache_.ElementsOf(from.substr(0, from.size() - crdt::kFirstElement.size()));
+}
+
+// Most keys have few rows, and nearly every command asks which types its key has.
 void Replica::ScanRows(ByteView from, ByteView to, const std::function<bool(const Entry&)>& visit) {
-  const ByteView value_key = from.substr(0, from.size() - 1);
-  const bool is_all_elements = crdt::ElementOf(from) == crdt::kFirstElement &&
-                               to.starts_with(value_key) &&
-                               to.substr(value_key.size()) == crdt::kEndOfElements;
-  if (is_all_elements && cache_.HasNoElements(value_key)) return;
-  bool has_any = false;
+  const std::vector<Bytes>* const known = ElementsIn(from, to);
+  if (known != nullptr && known->empty()) return;
+  bool is_small = known == nullptr && IsRangeOfAllElements(from, to);
+  std::vector<Bytes> elements;
   const auto note = [&](const Entry& entry) {
-    has_any = true;
-    return visit(entry);
+    const ByteView element = crdt::ElementOf(entry.key);
+    const bool goes_on = visit(entry);
+    is_small = is_small && goes_on && elements.size() < RowCache::kElementsMax &&
+               element.size() <= RowCache::kElementBytesMax;
+    if (is_small) elements.emplace_back(element);
+    return goes_on;
   };
   OrStop(turn_.Scan(Column::kData, from, to, std::cref(note)));
-  if (is_all_elements && !has_any && !turn_.HasMissed()) cache_.NoteNoElements(value_key);
+  if (!is_small || turn_.HasMissed()) return;
+  cache_.NoteElements(from.substr(0, from.size() - crdt::kFirstElement.size()),
+                      std::move(elements));
+}
+
+bool Replica::IsUngoverned(ByteView storage_key) const {
+  const std::size_t element_bytes = crdt::ElementOf(storage_key).size();
+  if (element_bytes == 0) return false;
+  const std::vector<Bytes>* const elements =
+      cache_.ElementsOf(storage_key.substr(0, storage_key.size() - element_bytes));
+  return elements != nullptr && std::ranges::none_of(*elements, [](ByteView element) {
+           return crdt::KindOfLife(element) || element.ends_with(crdt::kFoldOwner);
+         });
 }
 
 crdt::Row Replica::Peek(const Bytes& storage_key) const {
@@ -243,7 +268,7 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
     if (!update.key.element.empty()) TellOfElement(storage_key, stored, joined);
     UpdateExpiryIndex(key, storage_key, stored, joined);
     trees_.Change(key, token, storage_key, stored, joined, recorded);
-    keys_.OnChange(storage_key, stored, joined);
+    keys_.OnChange(storage_key, stored, joined, IsUngoverned(storage_key));
     Bytes encoded = crdt::EncodeRow(joined);
     caches ? cache_.Store(storage_key, std::move(joined)) : cache_.Forget(storage_key);
     turn_.Put(Column::kData, std::move(storage_key), std::move(encoded));

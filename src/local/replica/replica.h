@@ -86,6 +86,15 @@ class Replica {
   }
   // Visits the stored rows between two storage keys.
   void ScanRows(ByteView from, ByteView to, const std::function<bool(const Entry&)>& visit);
+  // Returns the elements of a small key, if the range has all of them and they are known. The
+  // result is valid as long as that of Look.
+  const std::vector<Bytes>* ElementsIn(ByteView from, ByteView to) const;
+  // Returns what Look would, or null if that would have to read the store.
+  const crdt::Row* LookInCache(ByteView storage_key) const { return cache_.Find(storage_key); }
+  // Keeps a row that a scan has just found, as Look would.
+  void Cache(ByteView storage_key, const crdt::Row& row) {
+    if (!turn_.HasMissed()) cache_.Store(storage_key, row);
+  }
   // Returns a copy of a row without changing the cache, so that what Look has returned stays valid.
   crdt::Row Peek(const Bytes& storage_key) const;
   // The same as TryRead, for a caller to whom a copy that cannot be read is none.
@@ -198,6 +207,8 @@ class Replica {
     if (on_change_) on_change_(storage_key);
     if (on_change_in_move_) on_change_in_move_(storage_key);
   }
+  // Whether the key is known to have no header and no fold, which could hide this element.
+  bool IsUngoverned(ByteView storage_key) const;
   bool WasPassed(crdt::PartitionKey key, ByteView storage_key, const crdt::Dot& dot);
   void DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored, crdt::PartitionKey key,
                        ByteView storage_key);

@@ -71,15 +71,37 @@ const crdt::Row* RowCache::Find(ByteView storage_key) const {
   return &cached->row;
 }
 
-void RowCache::NoteElement(ByteView storage_key) {
-  const std::size_t element_bytes = crdt::ElementOf(storage_key).size();
-  if (element_bytes == 0) return;
-  Cached* const value = Lookup(storage_key.substr(0, storage_key.size() - element_bytes));
-  if (value != nullptr) value->has_no_elements = false;
+void RowCache::FollowElement(ByteView storage_key, bool exists) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (element.empty()) return;
+  Cached* const value = Lookup(storage_key.substr(0, storage_key.size() - element.size()));
+  if (value == nullptr || !value->knows_elements) return;
+  std::vector<Bytes>& elements = value->elements;
+  const auto at = std::lower_bound(elements.begin(), elements.end(), element);
+  if (exists == (at != elements.end() && *at == element)) return;
+  if (!exists) {
+    elements.erase(at);
+  } else if (elements.size() < kElementsMax && element.size() <= kElementBytesMax) {
+    elements.emplace(at, element);
+  } else {
+    value->knows_elements = false;
+    elements = std::vector<Bytes>();
+  }
+  Recount(*value);
+}
+
+void RowCache::Recount(Cached& cached) {
+  std::size_t bytes = sizeof(Cached) + cached.storage_key.capacity() + HeapBytesOf(cached.row) +
+                      (4 + cached.row.versions.size()) * kBytesOfAnAllocation +
+                      cached.elements.capacity() * sizeof(Bytes);
+  for (const Bytes& element : cached.elements) bytes += element.size() + kBytesOfAnAllocation;
+  bytes_ += bytes;
+  bytes_ -= std::exchange(cached.bytes, static_cast<std::uint32_t>(bytes));
+  MakeRoom(&cached);
 }
 
 void RowCache::Forget(ByteView storage_key) {
-  NoteElement(storage_key);
+  FollowElement(storage_key, true);
   const std::uint64_t hash = HashOfStorageKey(storage_key);
   Set& set = sets_[PlaceOf(hash)];
   if (const std::size_t way = set.WayOf(hash, storage_key); way != kWays) Evict(set.slots[way]);
@@ -87,12 +109,11 @@ void RowCache::Forget(ByteView storage_key) {
 }
 
 void RowCache::Store(ByteView storage_key, crdt::Row row) {
-  if (row != crdt::Row{}) NoteElement(storage_key);
+  FollowElement(storage_key, row != crdt::Row{});
   const std::uint64_t hash = HashOfStorageKey(storage_key);
   Set& set = sets_[PlaceOf(hash)];
   std::size_t way = set.WayOf(hash, storage_key);
-  const std::size_t row_bytes = HeapBytesOf(row);
-  if (row_bytes > kCachedRowBytesMax) {
+  if (HeapBytesOf(row) > kCachedRowBytesMax) {
     if (way != kWays) Evict(set.slots[way]);
     large_ = {Bytes(storage_key), std::move(row)};
     return;
@@ -103,16 +124,12 @@ void RowCache::Store(ByteView storage_key, crdt::Row row) {
     set.hashes[way] = hash;
     if (!set.slots[way]) set.slots[way] = std::make_unique<Cached>();
     set.slots[way]->storage_key = storage_key;
-    set.slots[way]->has_no_elements = false;
+    set.slots[way]->knows_elements = false;
+    set.slots[way]->elements = std::vector<Bytes>();
   }
   Cached& cached = *set.slots[way];
-  bytes_ -= cached.bytes;
-  cached.bytes =
-      static_cast<std::uint32_t>(sizeof(Cached) + cached.storage_key.capacity() + row_bytes +
-                                 (4 + row.versions.size()) * kBytesOfAnAllocation);
-  bytes_ += cached.bytes;
   cached.row = std::move(row);
-  MakeRoom(&cached);
+  Recount(cached);
 }
 
 void RowCache::Evict(Slot& slot) {
@@ -129,13 +146,17 @@ void RowCache::MakeRoom(const Cached* kept) {
   }
 }
 
-void RowCache::NoteNoElements(ByteView value_key) {
-  if (Cached* const value = Lookup(value_key)) value->has_no_elements = true;
+void RowCache::NoteElements(ByteView value_key, std::vector<Bytes> ascending) {
+  Cached* const value = Lookup(value_key);
+  if (value == nullptr) return;
+  value->knows_elements = true;
+  value->elements = std::move(ascending);
+  Recount(*value);
 }
 
-bool RowCache::HasNoElements(ByteView value_key) const {
+const std::vector<Bytes>* RowCache::ElementsOf(ByteView value_key) const {
   const Cached* const value = Lookup(value_key);
-  return value != nullptr && value->has_no_elements;
+  return value != nullptr && value->knows_elements ? &value->elements : nullptr;
 }
 
 }  // namespace meridian::local

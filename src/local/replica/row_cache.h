@@ -22,6 +22,8 @@ namespace meridian::local {
 class RowCache {
  public:
   static constexpr std::size_t kUsualBytes = std::size_t{16} << 20;
+  static constexpr std::size_t kElementsMax = 8;
+  static constexpr std::size_t kElementBytesMax = 128;
 
   // However small the budget is, it has room for one set.
   explicit RowCache(std::size_t bytes = kUsualBytes);
@@ -33,10 +35,12 @@ class RowCache {
   // Call this for a row that is written and not stored here.
   void Forget(ByteView storage_key);
 
-  // These two are about a key that has no rows but that of its value, which names it. That is
-  // remembered while this row is cached, and until any other row of the key is stored.
-  void NoteNoElements(ByteView value_key);
-  bool HasNoElements(ByteView value_key) const;
+  // These two are about all the elements of a small key, which the row of its value names. The list
+  // follows the key's changes while that row is cached, and until the key grows beyond
+  // kElementsMax.
+  void NoteElements(ByteView value_key, std::vector<Bytes> ascending);
+  // Returns null if they are not known. The result is valid until the next Store.
+  const std::vector<Bytes>* ElementsOf(ByteView value_key) const;
 
   // This is about what the rows take on the heap.
   std::size_t bytes() const { return bytes_; }
@@ -49,7 +53,8 @@ class RowCache {
     crdt::Row row;
     std::uint32_t bytes = 0;
     bool was_found = false;
-    bool has_no_elements = false;
+    bool knows_elements = false;
+    std::vector<Bytes> elements{};
   };
   using Slot = std::unique_ptr<Cached>;
   struct Set {
@@ -63,7 +68,9 @@ class RowCache {
 
   std::size_t PlaceOf(std::uint64_t hash) const;
   Cached* Lookup(ByteView storage_key) const;
-  void NoteElement(ByteView storage_key);
+  void FollowElement(ByteView storage_key, bool exists);
+  // Call this after the entry has changed.
+  void Recount(Cached& cached);
   void Evict(Slot& slot);
   void MakeRoom(const Cached* kept);
 

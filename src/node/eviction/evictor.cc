@@ -69,7 +69,7 @@ void Evictor::OnRequest(Moment now, const KeyRequest& request) {
     announces_at_ = std::min(announces_at_, now.monotonic + kUsesGatherFor);
   };
   // Whatever may write counts too, because it may turn out only to read.
-  note(request.row.token());
+  note(request.token);
   if (const auto* const step = api::WriteIn<api::Transact>(request.command)) {
     for (const Bytes& key : step->more_keys) note(TokenOf(request.row.space, key));
   }
@@ -209,7 +209,7 @@ void Evictor::Evict(Moment now, const Victim& victim, const CacheScan::Key& key)
     return is_still_due_.at(token) && (!open.Shows(crdt::Kind::kRegister) ||
                                        open.WrittenMsOf(crdt::Kind::kRegister) <= written_ms);
   };
-  local::BatchOrder order = OrderOfDelete(key.name, ring_, replica_.minter(), is_due);
+  local::BatchOrder order = OrderOfDelete(key.name, is_due);
   order.ticket = {tickets_.Next()};
   order.timeout = kEvictionTimeout;
   victims_.emplace(order.ticket.value, victim);

@@ -241,20 +241,21 @@ local::RangeDecision RunAtHome(Moment now, const api::Transact& step,
 
 }  // namespace
 
-local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
+local::BatchOrder OrderOfHomeStep(const api::Transact& step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
                                   HomeOrderTerms given) {
   MERIDIAN_CHECK(ring.topology().FindPlacement(space.placement)->IsHome());
   local::BatchOrder order;
   // Requests with different first keys do not wait for each other's reads from the disk.
-  order.keys.push_back({space.placement,
-                        space.id,
-                        LayoutOfHome(ring.topology(), space.placement).KeyRow(step.key),
-                        {}});
+  order.place =
+      local::OrderPlace::Of({space.placement,
+                             space.id,
+                             LayoutOfHome(ring.topology(), space.placement).KeyRow(step.key),
+                             {}});
   order.may_write = step.writes;
   order.spans_partition = true;
-  order.decide_locally = [&ring, &options, id = space.id, step = std::move(step),
-                          given = std::move(given)](Moment now, local::LocalRows& rows, bool) {
+  order.decide_locally = [&ring, &options, id = space.id, &step, given = std::move(given)](
+                             Moment now, local::LocalRows& rows, bool) {
     return RunAtHome(now, step, *ring.topology().FindNamespace(id), {ring, options, given, rows});
   };
   return order;

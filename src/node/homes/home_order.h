@@ -37,7 +37,7 @@ std::string WhyHomeHasNoRoom(Instant now, const topology::Ring& ring, local::Sho
 
 // The order has neither ticket nor times. Requires a namespace of a home. All that is referred to
 // outlives it.
-local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
+local::BatchOrder OrderOfHomeStep(const api::Transact& step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
                                   HomeOrderTerms given);
 

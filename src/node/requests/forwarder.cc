@@ -46,9 +46,8 @@ Instant Forwarder::AnsweredBy(Instant now, Instant deadline) {
   return deadline - std::min(margin, left / 2);
 }
 
-void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout,
+void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest&& request, Duration timeout,
                       Route route) {
-  const Token token = request.row.token();
   const bool may_gather =
       is_gathering_ && route.sender == NodeId{} && !route.attempt && IsOrdered(request.command);
   const auto may_ask = [&](NodeId node) { return MayAsk(*request.list, route, node); };
@@ -64,7 +63,7 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   started.deadline = now.monotonic + timeout;
   const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
-  started.slot = local::SlotOfToken(token);
+  started.slot = local::SlotOfToken(request.token);
   if (IsOrdered(started.command)) {
     const bool has_receipt = started.writes() && request.list->primaries > 1;
     if (has_receipt && !route.attempt) {

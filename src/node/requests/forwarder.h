@@ -79,7 +79,8 @@ class Forwarder {
         choice_(liveness, Self()) {}
 
   // To be answered within `timeout`. `id` is unique also over restarts.
-  void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout, Route route = {});
+  void Start(Moment now, std::uint64_t id, KeyRequest&& request, Duration timeout,
+             Route route = {});
   // Commands for sequencers that are started between these two calls leave at the second.
   void BeginGathering() { is_gathering_ = true; }
   void EndGathering(Moment now, Tickets& tickets);

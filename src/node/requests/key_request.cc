@@ -11,23 +11,26 @@ namespace meridian::node {
 namespace {
 
 crdt::PartitionKey PartitionFor(const topology::Ring& ring, const topology::Namespace& space,
-                                ByteView key) {
+                                Token token) {
   if (ring.topology().HomeOf(space) != nullptr) {
     return {space.placement, ring.topology().PartitionOfHome(space.placement)};
   }
-  return ring.PartitionOfToken(space.placement, TokenOf(space.id, key));
+  return ring.PartitionOfToken(space.placement, token);
 }
 
 }  // namespace
 
-std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
-                                                    const Signer& signer, api::KeyCommand command) {
-  if (auto objection = api::Objection(ring, command)) return std::move(*objection);
-  KeyRequest request{std::move(command), {}, {}, nullptr, {}};
+std::optional<api::ClientAnswer> Resolve(const topology::Ring& ring, const Signer& signer,
+                                         KeyRequest& request) {
+  if (auto objection = api::Objection(ring, request.command)) return objection;
   api::OnKey& on = api::OnKeyOf(request.command);
   const topology::Namespace* space = ring.topology().FindNamespace(on.space);
-  request.row = {space->placement, space->id, std::move(on.key), std::move(on.element)};
-  request.partition = PartitionFor(ring, *space, request.row.key);
+  request.row.placement = space->placement;
+  request.row.space = space->id;
+  request.row.key = std::move(on.key);
+  request.row.element = std::move(on.element);
+  request.token = request.row.token();
+  request.partition = PartitionFor(ring, *space, request.token);
   request.list = ring.ListOf(request.partition);
   // Only primaries have votes, so nobody stands in for them.
   if (IsOrdered(request.command)) on.options.sloppy = false;
@@ -37,13 +40,14 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   }
   auto* const write_if =
       std::get_if<api::WriteIf>(std::get_if<api::WriteCommand>(&request.command));
-  if (write_if != nullptr && HasEntityTags(*write_if)) return request;  // The sequencer opens them.
+  if (write_if != nullptr && HasEntityTags(*write_if))
+    return std::nullopt;  // The sequencer opens them.
   const ByteView context = api::ContextOf(request.command);
-  if (context.empty()) return request;
+  if (context.empty()) return std::nullopt;
   Result<crdt::ContextToken> token = crdt::OpenToken(context, request.row, signer);
   if (!token) return Refused(api::Status::kBadRequest, token.error().message);
   request.read = std::move(*token);
-  return request;
+  return std::nullopt;
 }
 
 api::KeyCommand CommandOf(KeyRequest&& request) {
@@ -54,7 +58,8 @@ api::KeyCommand CommandOf(KeyRequest&& request) {
 }
 
 crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on) {
-  return PartitionFor(ring, *ring.topology().FindNamespace(on.space), on.key);
+  const topology::Namespace& space = *ring.topology().FindNamespace(on.space);
+  return PartitionFor(ring, space, TokenOf(space.id, on.key));
 }
 
 bool IsOrdered(const api::KeyCommand& command) {

@@ -6,7 +6,6 @@
 #pragma once
 
 #include <optional>
-#include <variant>
 
 #include "api/answer.h"
 #include "api/command.h"
@@ -15,6 +14,7 @@
 #include "crdt/context_token.h"
 #include "crdt/row_key.h"
 #include "local/membership/shortage.h"
+#include "local/ordered/ordered_batch.h"
 #include "topology/ring.h"
 
 namespace meridian::node {
@@ -29,13 +29,16 @@ struct KeyRequest {
   std::optional<crdt::SeenVector> needs{};
   // A get that goes on to read increments has found this row, which other regions may have told.
   std::optional<crdt::Row> found{};
+  Token token{};               // This is that of `row`.
+  local::Shortage shortage{};  // It is known once this node runs the request.
 
+  local::OrderPlace place() const { return {row.placement, row.space, token}; }
   const api::RequestOptions& options() const { return api::OnKeyOf(command).options; }
 };
 
-// The request, or why it cannot be served.
-std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
-                                                    const Signer& signer, api::KeyCommand command);
+// Fills in a request that has only its command, or returns why that cannot be served.
+std::optional<api::ClientAnswer> Resolve(const topology::Ring& ring, const Signer& signer,
+                                         KeyRequest& request);
 
 // Returns the command as it was before it was resolved.
 api::KeyCommand CommandOf(KeyRequest&& request);

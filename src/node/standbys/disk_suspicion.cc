@@ -183,7 +183,8 @@ void DiskSuspicion::WriteDoubt(Moment now, const topology::Placement& home, cons
                                const crdt::Row& held, crdt::Dot dot) {
   crdt::HybridClock clock(local::OrderingOptions().clock_drift_max);
   const local::BatchWrite write{.value = Bytes(1, '\1')};
-  replica_.Apply({key, MintRow(now, replica_, clock, key, held, write, dot).row});
+  const crdt::PartitionKey place = replica_.ring().PartitionOfToken(key.placement, key.token());
+  replica_.Apply({key, MintRow(now, replica_, clock, place, key, held, write, dot).row});
   log_.Write(Severity::kWarning, "most replicas of home " + home.name +
                                      " in this region have started on empty or restored disks");
 }

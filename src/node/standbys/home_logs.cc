@@ -378,10 +378,11 @@ void HomeLogs::BeginSteps(Moment now) {
     MERIDIAN_CHECK(home.step == 0);
     home.member->BeginStep(now_);
     home.step = host_.next_ticket();
-    local::BatchOrder order{.ticket = {home.step},
-                            .keys = {KeyOfHomeRow(ring_.topology(), id, homelog::DoubtRow())},
-                            .timeout = kLogStepTimeout,
-                            .spans_partition = true};
+    local::BatchOrder order{
+        .ticket = {home.step},
+        .place = local::OrderPlace::Of(KeyOfHomeRow(ring_.topology(), id, homelog::DoubtRow())),
+        .timeout = kLogStepTimeout,
+        .spans_partition = true};
     order.decide_locally = [&ring = ring_, placement = id, member = home.member](
                                Moment at, local::LocalRows& local_rows, bool) {
       local::RangeDecision decided;

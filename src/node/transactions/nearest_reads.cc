@@ -28,10 +28,7 @@ NearestReads::Outcome NearestReads::Run(Moment now, const KeyRequest& request, A
   Turn& turn = replica_.turn();
   local::LocalRows rows(replica_, turn);
   local::RangeDecision decided;
-  const auto read = [&] {
-    decided = ReadWithoutOrder(now, *api::WriteIn<api::Transact>(request.command), request.row,
-                               {replica_, rows, options_}, attempt.has_waited);
-  };
+  const auto read = [&] { decided = RunStep(now, request, options_, rows, attempt.has_waited); };
   const bool has_read = attempt.gate.Try(turn, read, kRowsAheadOfANearestRead);
   rows_of_turn_ += rows.rows_touched() + api::SizeOf(decided.decision.result) / kReplyBytesOfARow;
   if (!has_read && turn.prefetches().IsOverloaded()) {

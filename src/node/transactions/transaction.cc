@@ -6,6 +6,7 @@
 
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
+#include "local/replica/slot_changes.h"
 #include "node/requests/key_routes.h"
 #include "node/transactions/transaction_key.h"
 
@@ -25,16 +26,16 @@ api::ClientAnswer TooLargeForOneStep(const CommandLimits& limits) {
 
 class TransactionSlot final : public types::OrderedSlot {
  public:
-  explicit TransactionSlot(TransactionRun run) : run_(std::move(run)) {}
+  explicit TransactionSlot(TransactionRun& run) : run_(run) {}
 
   TransactionKey& Open(ByteView name) override {
-    const auto at = keys_.find(name);
-    if (at == keys_.end()) {
-      CheckRoute(name);
-      return keys_.try_emplace(Bytes(name), run_, name).first->second;
+    if (TransactionKey* const known = FindOpen(name)) {
+      known->Reopen();
+      return *known;
     }
-    at->second.Reopen();
-    return at->second;
+    CheckRoute(name);
+    if (!first_) return first_.emplace(run_, name);
+    return others_.try_emplace(Bytes(name), run_, name).first->second;
   }
   std::uint64_t now_ms() const override { return run_.now_ms(); }
   Random Dice() override { return run_.Dice(); }
@@ -79,7 +80,6 @@ class TransactionSlot final : public types::OrderedSlot {
 
   void Abort() override { run_.may_write = false; }
   void Spend(Duration time) override { spent_ += time; }
-  void BeginEviction() { run_.is_eviction = true; }
   api::ClientAnswer Interpret(const api::Interpreter& interpreter, const api::Transact& step,
                               Moment now) {
     step_ = &step;
@@ -87,7 +87,7 @@ class TransactionSlot final : public types::OrderedSlot {
   }
 
   // A program that is refused as a whole has the refusal for its result.
-  local::RangeDecision Decide(api::ClientAnswer result) {
+  local::RangeDecision Decide(api::ClientAnswer&& result) {
     local::RangeDecision decided;
     decided.spent = spent_;
     decided.waits = run_.waits;
@@ -102,51 +102,49 @@ class TransactionSlot final : public types::OrderedSlot {
     decision.is_met =
         !run_.usage.IsTooLarge() && api::SizeOf(result) <= limits().reply_bytes() && !run_.no_room;
     decision.only_reads = !run_.may_write;
-    decision.result =
-        decision.is_met ? std::move(result) : run_.no_room.value_or(TooLargeForOneStep(limits()));
-    if (!decision.is_met || !run_.may_write) return decided;
-    for (auto& [name, key] : keys_) key.MoveWritesTo(decided);
+    if (!decision.is_met) {
+      decision.result = run_.no_room.value_or(TooLargeForOneStep(limits()));
+      return decided;
+    }
+    decision.result = std::move(result);
+    if (!run_.may_write) return decided;
+    if (first_) first_->MoveWritesTo(decided);
+    for (auto& [name, key] : others_) key.MoveWritesTo(decided);
     return decided;
   }
 
  private:
+  TransactionKey* FindOpen(ByteView name) {
+    if (first_ && first_->name() == name) return &*first_;
+    const auto at = others_.find(name);
+    return at == others_.end() ? nullptr : &at->second;
+  }
+
   void CheckRoute(ByteView key) {
     if (step_ == nullptr || misrouted_) return;
-    misrouted_ = ObjectionToRoute(run_.ring, run_.space.id, key, step_->options, step_->writes);
-    if (misrouted_) run_.Refuse(*misrouted_);
+    auto objection = ObjectionToRoute(run_.ring, run_.space.id, key, step_->options, step_->writes);
+    if (objection) run_.Refuse(misrouted_.emplace(*std::move(objection)));
   }
 
   const api::Transact* step_ = nullptr;  // This is null for the node's own deletes.
   std::optional<api::ClientAnswer> misrouted_;
-  TransactionRun run_;
-  std::map<Bytes, TransactionKey, std::less<>> keys_;
+  TransactionRun& run_;
+  std::optional<TransactionKey> first_;  // Most commands open no other key.
+  std::map<Bytes, TransactionKey, std::less<>> others_;
   types::CombinedSets combined_;
   Duration spent_{};
 };
 
-template <class Program>
-local::BatchOrder OrderOfProgram(const crdt::RowKey& key, const topology::Ring& ring,
-                                 local::Minter& minter, local::Shortage shortage, bool writes,
-                                 std::uint64_t budget_bytes, Program program) {
-  local::BatchOrder order;
-  order.keys.push_back(key.With(crdt::CounterElement()));  // no row has this name
-  order.may_write = writes;
-  order.decide_locally = [&ring, &minter, space = key.space, number = SlotOf(key.key), shortage,
-                          writes, budget_bytes, program = std::move(program)](
-                             Moment now, local::LocalRows& copy, bool has_waited) {
-    TransactionSlot slot({copy,
-                          ring,
-                          minter,
-                          *ring.topology().FindNamespace(space),
-                          number,
-                          now.wall,
-                          shortage,
-                          writes,
-                          has_waited,
-                          {api::LimitsIn(ring, budget_bytes)}});
-    return slot.Decide(program(now, slot));
-  };
-  return order;
+TransactionRun RunAt(Moment now, local::OrderPlace place, local::LocalRows& rows,
+                     std::uint64_t budget_bytes) {
+  const topology::Ring& ring = rows.replica().ring();
+  return {.copy = rows,
+          .ring = ring,
+          .minter = rows.replica().minter(),
+          .space = *ring.topology().FindNamespace(place.space),
+          .slot = local::SlotOfToken(place.token),
+          .now = now.wall,
+          .usage = {api::LimitsIn(ring, budget_bytes)}};
 }
 
 local::RangeDecision DecideWithIncrements(const ConditionalWrite& write,
@@ -198,51 +196,39 @@ std::function<local::RangeDecision(Moment, local::LocalRows&)> DecisionWithIncre
   };
 }
 
-local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
-                          const topology::Ring& ring, const RingNodeOptions& options,
-                          local::Minter& minter, local::Shortage shortage) {
-  const bool writes = transact.writes;
-  return OrderOfProgram(
-      key, ring, minter, shortage, writes, options.memory_bytes,
-      [&options, transact = std::move(transact)](Moment now, TransactionSlot& slot) {
-        return slot.Interpret(options.interpreter, transact, now);
-      });
+local::RangeDecision RunStep(Moment now, const KeyRequest& request, const RingNodeOptions& options,
+                             local::LocalRows& rows, bool has_waited) {
+  const api::Transact& step = *api::WriteIn<api::Transact>(request.command);
+  TransactionRun run = RunAt(now, request.place(), rows, options.memory_bytes);
+  run.shortage = request.shortage;
+  run.may_write = step.writes;
+  run.has_waited = has_waited;
+  TransactionSlot slot(run);
+  return slot.Decide(slot.Interpret(options.interpreter, step, now));
 }
 
-local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& ring,
-                                local::Minter& minter,
+local::BatchOrder OrderOfDelete(const crdt::RowKey& key,
                                 std::function<bool(types::OpenKey&)> is_due) {
-  return OrderOfProgram(
-      key, ring, minter, {}, true, UINT64_MAX,
-      [name = key.key, is_due = std::move(is_due)](Moment, TransactionSlot& slot) {
-        slot.BeginEviction();
-        TransactionKey& open = slot.Open(name);
-        const bool deletes = is_due(open);
-        if (deletes) open.Erase();
-        if (!deletes || slot.TakeRefusal()) slot.Abort();
-        return api::ClientAnswer{};
-      });
+  local::BatchOrder order{.place = local::OrderPlace::Of(key)};
+  order.decide_locally = [place = order.place, name = key.key, is_due = std::move(is_due)](
+                             Moment now, local::LocalRows& rows, bool has_waited) {
+    TransactionRun run = RunAt(now, place, rows, UINT64_MAX);
+    run.may_write = run.is_eviction = true;
+    run.has_waited = has_waited;
+    TransactionSlot slot(run);
+    TransactionKey& open = slot.Open(name);
+    const bool deletes = is_due(open);
+    if (deletes) open.Erase();
+    if (!deletes || slot.TakeRefusal()) slot.Abort();
+    return slot.Decide({});
+  };
+  return order;
 }
 
-local::RangeDecision ReadWithoutOrder(Moment now, const api::Transact& transact,
-                                      const crdt::RowKey& key, const OwnCopy& copy,
-                                      bool has_waited) {
-  const topology::Ring& ring = copy.replica.ring();
-  TransactionSlot slot({.copy = copy.rows,
-                        .ring = ring,
-                        .minter = copy.replica.minter(),
-                        .space = *ring.topology().FindNamespace(key.space),
-                        .slot = SlotOf(key.key),
-                        .now = now.wall,
-                        .has_waited = has_waited,
-                        .usage = {api::LimitsIn(ring, copy.options.memory_bytes)}});
-  return slot.Decide(slot.Interpret(copy.options.interpreter, transact, now));
-}
-
-api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {
+void AnswerTransaction(local::BatchOutcome& outcome) {
   const bool has_run =
       outcome.status == local::BatchStatus::kDone || outcome.status == local::BatchStatus::kNotMet;
-  return has_run ? std::move(outcome.result) : FailureOf(outcome);
+  if (!has_run) outcome.result = FailureOf(outcome);
 }
 
 }  // namespace meridian::node

@@ -1,6 +1,6 @@
 // Runs the program of an api::Transact as an ordered batch, on the sequencer's copy of its slot.
 //
-//     ordering.Run(now, OrderOf(transact, ...))     barrier ───> program ──> writes ──> votes
+//     RunStep(now, request, ...)                    barrier ───> program ──> writes ──> votes
 //     AnswerOfTransaction(outcome)                  what the run that counted has returned
 
 #pragma once
@@ -11,6 +11,7 @@
 #include "local/ordered/ordered_batch.h"
 #include "local/replica/local_rows.h"
 #include "local/replica/minter.h"
+#include "node/requests/key_request.h"
 #include "node/requests/machine_options.h"
 #include "node/requests/write_condition.h"
 #include "topology/ring.h"
@@ -18,32 +19,20 @@
 
 namespace meridian::node {
 
-// Without ticket and times. `key` is that of `transact`. The ring, the options and the minter
-// outlive the batch.
-local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
-                          const topology::Ring& ring, const RingNodeOptions& options,
-                          local::Minter& minter, local::Shortage shortage);
-// The same for a delete of all that the key holds. If the test fails when the order's turn has
-// come, its outcome says that it has only read.
-local::BatchOrder OrderOfDelete(const crdt::RowKey& key, const topology::Ring& ring,
-                                local::Minter& minter, std::function<bool(types::OpenKey&)> is_due);
+// Runs the request's step once, on these rows. Only a step that reads may run outside the order.
+local::RangeDecision RunStep(Moment now, const KeyRequest& request, const RingNodeOptions& options,
+                             local::LocalRows& rows, bool has_waited);
+// Returns an order, without ticket and times, that deletes all that the key holds. If the test
+// fails when its turn has come, its outcome says that it has only read.
+local::BatchOrder OrderOfDelete(const crdt::RowKey& key,
+                                std::function<bool(types::OpenKey&)> is_due);
 // Returns BatchOrder::decide_on_more for a conditional write that judges and replaces the
 // increments beside its value too. `keys` are those of its order.
 std::function<local::RangeDecision(Moment, local::LocalRows&)> DecisionWithIncrements(
     ConditionalWrite write, std::vector<crdt::RowKey> keys, const topology::Ring& ring,
     local::Minter& minter);
 
-struct OwnCopy {
-  local::Replica& replica;
-  local::LocalRows& rows;
-  const RingNodeOptions& options;
-};
-// Runs a step that only reads, once and at once.
-local::RangeDecision ReadWithoutOrder(Moment now, const api::Transact& transact,
-                                      const crdt::RowKey& key, const OwnCopy& copy,
-                                      bool has_waited);
-
-// Moves the result out of the outcome.
-api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome);
+// Makes the outcome's result its answer, also if it has failed.
+void AnswerTransaction(local::BatchOutcome& outcome);
 
 }  // namespace meridian::node

@@ -18,13 +18,6 @@ constexpr std::uint64_t kDrawnMax = 10'000;
 
 }  // namespace
 
-TransactionKey::TransactionKey(TransactionRun& run, ByteView name)
-    : run_(run), is_readable_(run.Allows(api::Get{On(name)})), rows_(run, name, is_readable_) {}
-
-void TransactionKey::Reopen() {
-  if (!is_readable_) run_.Allows(api::Get{OnElement()});
-}
-
 std::optional<crdt::Amount> TransactionKey::Count() {
   types::CounterValue sum;
   const auto add = [&](ByteView element, const crdt::Row& row) {
@@ -36,10 +29,10 @@ std::optional<crdt::Amount> TransactionKey::Count() {
 }
 
 bool TransactionKey::Shows(Kind kind) {
-  if (kind == Kind::kCounter) return Count().has_value();
   if (kind == Kind::kRegister)
     return types::ShownValueIn(run_.space.policy, rows_.Find({}), run_.now_ms()).has_value();
-  return rows_.HasAny(crdt::FirstOf(kind), crdt::EndOf(kind)) && tallies_.GlanceAt(kind).exists;
+  if (!rows_.HasAny(crdt::FirstOf(kind), crdt::EndOf(kind))) return false;
+  return kind == Kind::kCounter ? Count().has_value() : tallies_.GlanceAt(kind).exists;
 }
 
 std::uint64_t TransactionKey::TtlMsOf(Kind kind) {
@@ -222,10 +215,12 @@ bool TransactionKey::Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule
 }
 
 void TransactionKey::ClearHeld() {
-  if (writes_.Holds(Kind::kCounter)) Clear(Kind::kCounter);
-  for (const Kind kind : crdt::kCollections) {
-    if (writes_.Holds(kind)) Clear(kind);
-  }
+  const bool has_elements = rows_.HasAny(crdt::kFirstElement, crdt::kEndOfElements);
+  const auto clear = [&](Kind kind) {
+    if (has_elements ? writes_.Holds(kind) : writes_.HoldsInValue(kind)) Clear(kind);
+  };
+  clear(Kind::kCounter);
+  std::ranges::for_each(crdt::kCollections, clear);
 }
 
 void TransactionKey::Replace(ByteView value, std::uint64_t ttl_ms) {

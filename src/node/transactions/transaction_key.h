@@ -14,7 +14,7 @@ class TransactionKey final : public types::OpenKey {
   using Kind = crdt::Kind;
 
   // `run` outlives this. A key that it may not read is refused, and seems empty.
-  TransactionKey(TransactionRun& run, ByteView name);
+  TransactionKey(TransactionRun& run, ByteView name) : run_(run), rows_(run, name) {}
   TransactionKey(const TransactionKey&) = delete;
   TransactionKey& operator=(const TransactionKey&) = delete;
 
@@ -44,17 +44,16 @@ class TransactionKey final : public types::OpenKey {
   // Deletes the increments beside the value of the key or of a field, which `element` names.
   void DeleteIncrements(ByteView element);
 
-  // Refuses the run again if the key was refused.
-  void Reopen();
+  const Bytes& name() const { return rows_.key().key; }
+  void Reopen() { rows_.Reopen(); }
   void LoadValue() { rows_.LoadValue(); }
   std::uint64_t Digest();
   void MoveWritesTo(local::RangeDecision& decided) { rows_.MoveWritesTo(decided); }
 
  private:
-  api::OnKey On(ByteView name, Bytes element = {}) const {
-    return {run_.space.name, Bytes(name), {}, std::move(element)};
+  api::OnKey OnElement(Bytes element = {}) const {
+    return {run_.space.name, rows_.key().key, {}, std::move(element)};
   }
-  api::OnKey OnElement(Bytes element = {}) const { return On(rows_.key().key, std::move(element)); }
   std::optional<crdt::Amount> Count();
   bool MergesUpdates() const { return run_.ring.Supports(Capability::kCommutingUpdates); }
   bool MayTimeField(ByteView field) const;
@@ -69,7 +68,6 @@ class TransactionKey final : public types::OpenKey {
   void ForgetTtlIfEmpty(Kind kind);
 
   TransactionRun& run_;
-  const bool is_readable_;
   TransactionRows rows_;
   TransactionTallies tallies_{rows_};
   TransactionWrites writes_{rows_, tallies_};

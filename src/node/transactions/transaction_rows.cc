@@ -24,14 +24,24 @@ std::size_t ValueBytesIn(const crdt::Row& row) {
 
 }  // namespace
 
-TransactionRows::TransactionRows(TransactionRun& run, ByteView name, bool is_readable)
+TransactionRows::TransactionRows(TransactionRun& run, ByteView name)
     : run_(run),
       key_{run.space.placement, run.space.id, Bytes(name), {}},
-      knows_value_(!is_readable),
-      known_first_(is_readable ? ByteView() : crdt::kEndOfElements) {}
+      token_(key_.token()),
+      value_key_(run.AllowsReading(name, token_) ? crdt::StorageKey(key_, token_) : Bytes()),
+      knows_value_(value_key_.empty()),
+      known_first_(value_key_.empty() ? crdt::kEndOfElements : ByteView()) {}
+
+Bytes TransactionRows::StorageKeyOf(ByteView element) const {
+  Bytes key;
+  key.reserve(value_key_.size() + element.size());
+  key.append(value_key_).append(element);
+  return key;
+}
 
 ByteView TransactionRows::KnownUntil(ByteView from) const {
   if (from.empty() && !knows_value_) return from;
+  if (knows_elements_) return std::max(from, crdt::kEndOfElements);
   from = std::max({from, crdt::kFirstElement, ByteView(known_first_)});
   const auto after = known_.upper_bound(from);
   return after == known_.begin() ? from : std::max(from, ByteView(std::prev(after)->second));
@@ -58,7 +68,7 @@ bool TransactionRows::CountVisit(const crdt::Row& row) {
 
 void TransactionRows::LoadRow(ByteView element) {
   crdt::Row row =
-      element.empty() ? run_.copy.Find(key_) : run_.copy.Find(key_.With(Bytes(element)));
+      element.empty() ? run_.copy.FindAt(value_key_) : run_.copy.FindAt(StorageKeyOf(element));
   if (row == crdt::Row{}) return;
   const auto [at, is_new] = rows_.try_emplace(Bytes(element), std::move(row));
   if (is_new) CountRead(element, at->second);
@@ -66,10 +76,9 @@ void TransactionRows::LoadRow(ByteView element) {
 
 // Returns where the rest of the range begins.
 Bytes TransactionRows::LoadRange(ByteView from, ByteView to, std::size_t rows_max) {
-  local::OrderRange range{crdt::StorageKey(key_.With(Bytes(from))),
-                          crdt::StorageKey(key_.With(Bytes(to))),
+  local::OrderRange range{StorageKeyOf(from), StorageKeyOf(to),
                           static_cast<std::uint32_t>(rows_max)};
-  const std::size_t prefix = range.from.size() - from.size();
+  const std::size_t prefix = value_key_.size();
   std::map<Bytes, crdt::Row> read;
   Bytes until = run_.copy.Read(std::move(range), read);
   while (!read.empty()) {
@@ -96,6 +105,7 @@ bool TransactionRows::Load(ByteView from, ByteView to) {
     knows_value_ = true;
   } else if (known_first_.empty()) {
     known_first_ = LoadRange(crdt::kFirstElement, crdt::kEndOfElements, kFirstElements);
+    knows_elements_ = known_first_ == crdt::kEndOfElements;
   } else if (to.size() == from.size() + 1 && to.back() == '\0' && to.starts_with(from)) {
     LoadRow(from);
     Cover(Bytes(from), Bytes(to));
@@ -110,20 +120,22 @@ bool TransactionRows::Load(ByteView from, ByteView to) {
 void TransactionRows::Scan(ByteView from, ByteView to, RowVisit visit) {
   ++run_.usage.lookups;
   if (run_.usage.IsOverworked()) return;
-  Bytes next;
-  do {
-    // A visitor may read more, which changes what is known.
-    const ByteView until = KnownUntil(from);
-    const bool is_last = until >= to;
-    Bytes known(is_last ? ByteView() : until);
-    const ByteView end = is_last ? to : ByteView(known);
+  const auto visit_before = [&](ByteView end) {
     for (auto at = rows_.lower_bound(from); at != rows_.end() && at->first < end; ++at) {
-      if (!CountVisit(at->second) || !visit(at->first, at->second)) return;
+      if (!CountVisit(at->second) || !visit(at->first, at->second)) return false;
     }
-    if (is_last) return;
+    return true;
+  };
+  Bytes next;
+  for (ByteView until = KnownUntil(from); until < to; until = KnownUntil(from)) {
+    // A visitor may read more, which changes what is known.
+    Bytes known(until);
+    if (!visit_before(known)) return;
     next = std::move(known);
     from = next;
-  } while (Load(from, to));
+    if (!Load(from, to)) return;
+  }
+  visit_before(to);
 }
 
 void TransactionRows::ScanLive(const types::ElementRange& range, const types::RowVisitor& visit) {

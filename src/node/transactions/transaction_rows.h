@@ -37,11 +37,16 @@ class RowVisit {
 
 class TransactionRows {
  public:
-  // `run` outlives this. A key that is not `is_readable` has no rows.
-  TransactionRows(TransactionRun& run, ByteView name, bool is_readable);
+  // `run` outlives this. A key that it may not read is refused, and has no rows.
+  TransactionRows(TransactionRun& run, ByteView name);
+  // Refuses the run again if the key was refused.
+  void Reopen() {
+    if (value_key_.empty()) run_.AllowsReading(key_.key, token_);
+  }
 
   TransactionRun& run() const { return run_; }
   const crdt::RowKey& key() const { return key_; }
+  Token token() const { return token_; }
 
   // Visits the rows from `from` on and before `to`.
   void Scan(ByteView from, ByteView to, RowVisit visit);
@@ -78,6 +83,7 @@ class TransactionRows {
 
   // Returns the first element from this one on of which it is not known whether it has a row.
   ByteView KnownUntil(ByteView from) const;
+  Bytes StorageKeyOf(ByteView element) const;
   void Cover(Bytes from, Bytes to);
   // These three read from the copy. The first reads some of the range, unless the run may not.
   bool Load(ByteView from, ByteView to);
@@ -89,10 +95,13 @@ class TransactionRows {
 
   TransactionRun& run_;
   crdt::RowKey key_;
+  const Token token_;
+  const Bytes value_key_;  // All its storage keys begin so. It is empty if the key is refused.
   RowMap rows_;
   // This has the earlier versions of each row that was written. Its keys point into `rows_`.
   std::map<ByteView, crdt::Row> before_;
   bool knows_value_ = false;
+  bool knows_elements_ = false;  // Its first read of elements has found all of them.
   Bytes known_first_;  // All elements before this one are known. It is empty until they are read.
   std::map<Bytes, Bytes, std::less<>> known_;  // These further ranges do not touch each other.
   std::unique_ptr<types::KeyView> view_;

@@ -3,25 +3,44 @@
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
 #include "base/hash.h"
+#include "local/replica/slot_changes.h"
 #include "node/requests/key_request.h"
 #include "topology/merged_databases.h"
 
 namespace meridian::node {
 
-bool TransactionRun::Allows(const api::KeyCommand& request) {
-  std::optional<api::ClientAnswer> objection;
-  if (SlotOf(api::OnKeyOf(request).key) != slot) {
-    objection = api::Refused(api::Status::kBadRequest, std::string(types::kOtherSlot));
-  } else if (api::IsWrite(request) && !may_write) {
-    objection = api::Refused(api::Status::kForbidden, "this transaction is read-only");
-  } else {
-    objection = api::ObjectionInTransaction(ring, request);
-  }
-  if (!objection && !no_room) no_room = RoomObjection(ring, shortage, request);
-  if (!objection) objection = no_room;
-  if (!objection) return !usage.IsTooLarge();
-  Refuse(*std::move(objection));
+namespace {
+
+api::ClientAnswer OtherSlot() {
+  return api::Refused(api::Status::kBadRequest, std::string(types::kOtherSlot));
+}
+
+std::optional<api::ClientAnswer> ObjectionInRun(const TransactionRun& run,
+                                                const api::KeyCommand& request) {
+  if (SlotOf(api::OnKeyOf(request).key) != run.slot) return OtherSlot();
+  if (api::IsWrite(request) && !run.may_write)
+    return api::Refused(api::Status::kForbidden, "this transaction is read-only");
+  return api::ObjectionInTransaction(run.ring, request);
+}
+
+// Once a write has found no room, all that follows is refused.
+bool Passes(TransactionRun& run, const std::optional<api::ClientAnswer>& objection) {
+  if (!objection && !run.no_room) return !run.usage.IsTooLarge();
+  run.Refuse(objection ? *objection : *run.no_room);
   return false;
+}
+
+}  // namespace
+
+bool TransactionRun::Allows(const api::KeyCommand& request) {
+  const std::optional<api::ClientAnswer> objection = ObjectionInRun(*this, request);
+  if (!objection && !no_room) no_room = RoomObjection(ring, shortage, request);
+  return Passes(*this, objection);
+}
+
+bool TransactionRun::AllowsReading(ByteView key, Token token) {
+  if (local::SlotOfToken(token) != slot) return Passes(*this, OtherSlot());
+  return Passes(*this, api::ReadObjection(ring, space, key));
 }
 
 bool TransactionRun::MustMergeExactly() const {

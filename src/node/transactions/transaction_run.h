@@ -48,6 +48,8 @@ struct TransactionRun {
   // Judges an operation by the rules for the request that would do the same outside. Refuses it
   // unless it returns true.
   bool Allows(const api::KeyCommand& request);
+  // Does the same for opening a key.
+  bool AllowsReading(ByteView key, Token token);
   Random Dice();
   // Whether several regions write under `merge: strict`, so that a write must merge exactly.
   bool MustMergeExactly() const;

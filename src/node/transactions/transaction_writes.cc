@@ -39,11 +39,12 @@ crdt::Stamp TransactionWrites::StampFor(ByteView element, crdt::Stamp floor) {
 types::Extent TransactionWrites::ExtentOfText(Kind kind) {
   const bool is_evicted_count =
       kind == Kind::kCounter && run_.space.policy == crdt::Policy::kLww && run_.EndsEras();
-  if (!is_evicted_count && (!crdt::HasMaxima(kind) || !run_.MustMergeExactly())) return {};
+  if (!is_evicted_count && !crdt::HasMaxima(kind)) return {};
   const crdt::Version* const shown = crdt::LastWriteIn(rows_.Find({}), run_.now_ms());
   if (shown == nullptr) return {};
-  const bool is_text = is_evicted_count ? types::AmountIn(*shown->value).has_value()
-                                        : types::HyperLogLog::IsText(*shown->value);
+  const bool is_text = is_evicted_count
+                           ? types::AmountIn(*shown->value).has_value()
+                           : types::HyperLogLog::IsText(*shown->value) && run_.MustMergeExactly();
   return is_text ? tallies_.GlanceAt(Kind::kRegister) : types::Extent{};
 }
 
@@ -115,8 +116,8 @@ void TransactionWrites::Increment(const Bytes& counter, crdt::Amount by) {
   const auto find = [&](const Bytes& element) -> const crdt::Row& { return rows_.Find(element); };
   const std::uint64_t young = run_.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
   const std::uint64_t closed = crdt::FoldOf(rows_.Find(types::FoldElementOf(counter))).closed;
-  const Actor owner = run_.minter.OrderedActorOf(
-      run_.ring.PartitionOfToken(rows_.key().placement, rows_.key().token()));
+  const Actor owner =
+      run_.minter.OrderedActorOf(run_.ring.PartitionOfToken(rows_.key().placement, rows_.token()));
   // Whatever a lost disk knew of folds was closed before this start.
   const std::uint64_t generation = std::max({closed, young, std::uint64_t{run_.minter.begun_s()}});
   const Bytes cell = rules.OwnCellOf(counter + crdt::OwnerOf(owner, generation), find);

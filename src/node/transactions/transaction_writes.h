@@ -43,6 +43,8 @@ class TransactionWrites {
   void Clear(Kind kind);
   // Whether a delete of the whole kind would write anything.
   bool Holds(Kind kind);
+  // Returns the same for a key that has no elements.
+  bool HoldsInValue(Kind kind) { return ExtentOfText(kind).exists; }
   types::ExpiryChange Expire(Kind kind, const crdt::NewEnd& end, bool if_empty);
 
  private:

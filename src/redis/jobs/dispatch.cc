@@ -1,8 +1,8 @@
 #include "redis/jobs/dispatch.h"
 
 #include <algorithm>
-#include <map>
 #include <memory>
+#include <span>
 #include <utility>
 
 #include "api/loading.h"
@@ -125,7 +125,7 @@ void OnStep(Call& call, std::size_t followers) {
   api::ClientAnswer& answer = call.answers[0];
   if (answer.maybe) return FailUpToLastWrite(call, followers);
   if (!api::HasFailed(answer.status)) {
-    ProgramResult result = ResultIn(std::exchange(answer, {}));
+    ProgramResult result = TakeResult(answer);
     if (result.replies.size() != 1 + followers) return call.FailWith(DamagedResult());
     if (followers == 0 || !std::ranges::all_of(result.replies, IsErrorReply)) {
       call.reply.Adopt(std::move(result.replies[0]));
@@ -152,10 +152,9 @@ void OnStep(Call& call, std::size_t followers) {
 void SendStep(Call& call) {
   const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
   const bool may_fall_back = WorksWithoutMajority(call);
-  std::vector<api::Command> step;
-  step.emplace_back(StepOf(call, call.LendWords(followers), 0, may_fall_back));
   call.takes_failures = true;
-  call.Ask(std::move(step), [followers](Call& answered) { OnStep(answered, followers); });
+  call.AskStep(StepOf(call, call.LendWords(followers), 0, may_fall_back),
+               [followers](Call& answered) { OnStep(answered, followers); });
 }
 
 // DEL, EXISTS, MGET and MSET treat each key by itself, so they can be split by slot.
@@ -164,11 +163,15 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   explicit SplitCommand(const Call& call)
       : is_mget_(call.command->Has(kRepliesPerKey)),
         step_(static_cast<std::size_t>(call.command->key_step)) {
-    std::map<std::uint16_t, std::vector<std::size_t>> by_slot;
-    for (std::size_t i = 1; i < call.words.size(); i += step_) {
-      by_slot[SlotOf(call.words[i])].push_back(i);
+    keys_.reserve(call.words.size() / step_);
+    for (std::size_t i = 1; i < call.words.size(); i += step_)
+      keys_.push_back({SlotOf(call.words[i]), i});
+    std::ranges::sort(keys_, {}, [](const Key& key) { return std::pair(key.slot, key.place); });
+    parts_.reserve(keys_.size());
+    for (auto first = keys_.cbegin(); first != keys_.cend(); first += std::ssize(parts_.back())) {
+      const auto is_other = [first](const Key& key) { return key.slot != first->slot; };
+      parts_.emplace_back(first, std::find_if(first, keys_.cend(), is_other));
     }
-    for (auto& [slot, places] : by_slot) parts_.push_back(std::move(places));
     if (is_mget_) values_.resize(call.words.size());
   }
 
@@ -179,12 +182,12 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     steps.reserve(parts_.size());
     for (std::size_t part = 0; part < parts_.size(); ++part) {
       std::vector<std::vector<Bytes>>& commands = program->units[part].commands;
-      for (const std::size_t place : parts_[part]) {
+      for (const Key& key : parts_[part]) {
         if (commands.empty() || is_mget_) {
           commands.emplace_back().reserve(1 + step_);
           commands.back().push_back(call.words[0]);
         }
-        AppendKey(call, place, commands.back());
+        AppendKey(call, key.place, commands.back());
       }
       steps.emplace_back(StepOf(call, program, part, WorksWithoutMajority(call)));
     }
@@ -193,6 +196,12 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   }
 
  private:
+  struct Key {
+    std::uint16_t slot = 0;
+    std::size_t place = 0;  // This is its place among the words.
+  };
+  using Part = std::span<const Key>;
+
   bool TakesValues() const { return step_ > 1; }
 
   void AppendKey(const Call& call, std::size_t place, std::vector<Bytes>& words) const {
@@ -200,10 +209,9 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   }
 
   // Returns the part's failure, if it has one.
-  std::optional<api::ClientAnswer> Take(const std::vector<std::size_t>& places,
-                                        api::ClientAnswer answer) {
-    if (api::HasFailed(answer.status)) return answer;
-    std::vector<Bytes> replies = ResultIn(std::move(answer)).replies;
+  std::optional<api::ClientAnswer> Take(Part places, api::ClientAnswer& answer) {
+    if (api::HasFailed(answer.status)) return std::move(answer);
+    std::vector<Bytes> replies = TakeResult(answer).replies;
     if (replies.size() != (is_mget_ ? places.size() : 1)) return DamagedResult();
     if (IsErrorReply(replies[0])) {
       const std::size_t begin = replies[0].find(' ') + 1;
@@ -212,7 +220,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     }
     count_ += IntegerOfReply(replies[0]);
     for (std::size_t i = 0; is_mget_ && i < places.size(); ++i) {
-      values_[places[i]] = std::move(replies[i].erase(0, ByteView("*1\r\n").size()));
+      values_[places[i].place] = std::move(replies[i].erase(0, ByteView("*1\r\n").size()));
     }
     return std::nullopt;
   }
@@ -224,7 +232,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     api::ClientAnswer refusal;
     std::optional<api::ClientAnswer> misrouted;
     for (std::size_t i = 0; i < parts_.size(); ++i) {
-      const std::optional<api::ClientAnswer> failure = Take(parts_[i], std::move(call.answers[i]));
+      const std::optional<api::ClientAnswer> failure = Take(parts_[i], call.answers[i]);
       if (!failure) continue;
       if (!failure->maybe && MisroutingIn(failure->message) != Misrouting::kNone) {
         misrouted = failure;
@@ -233,7 +241,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
         if (!fallback) return call.FailWith(*failure);
         refusal = *failure;
       }
-      for (const std::size_t place : parts_[i]) AppendKey(call, place, rest);
+      for (const Key& key : parts_[i]) AppendKey(call, key.place, rest);
     }
     if (misrouted) return RouteAgain(call, std::move(rest), *misrouted);
     if (!fallback) return ReplyTo(call);
@@ -264,9 +272,10 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   }
 
   const bool is_mget_;
-  const std::size_t step_;                       // words for each key
-  std::vector<std::vector<std::size_t>> parts_;  // the places of each slot's keys
-  std::vector<Bytes> values_;                    // of MGET, by the place of their keys
+  const std::size_t step_;     // words for each key
+  std::vector<Key> keys_;      // These ascend by slot.
+  std::vector<Part> parts_;    // Each has the keys of one slot.
+  std::vector<Bytes> values_;  // of MGET, by the place of their keys
   std::int64_t count_ = 0;
 };
 

@@ -249,9 +249,7 @@ void AskHome(Call& call, api::Transact step, SentToHome sent) {
     sent.wait.key = step.key;
   }
   call.least_room = sent.writes.size() * kRoomOfAUnit;
-  std::vector<api::Command> steps;
-  steps.emplace_back(std::move(step));
-  call.Ask(std::move(steps), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
+  call.AskStep(std::move(step), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
 }
 
 void RenewWait(Call& call, std::uint64_t probe, HomeWait wait) {

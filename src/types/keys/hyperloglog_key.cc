@@ -286,11 +286,10 @@ std::optional<SketchFailure> HyperLogLog::Merge(Slot& slot, std::span<const Byte
 }
 
 // Any other string that a region has set meanwhile hides the blocks.
-std::optional<Item> HyperLogLog::AsString(OpenKey& key, std::optional<Item> plain) {
-  if ((plain && !IsSketchText(plain->text())) || !key.Shows(Kind::kHyperLogLog)) return plain;
+void HyperLogLog::ShowAsString(OpenKey& key, std::optional<Item>& plain) {
+  if ((plain && !IsSketchText(plain->text())) || !key.Shows(Kind::kHyperLogLog)) return;
   const WholeSketch sketch = ReadSketch(key);
-  if (sketch.failure) return plain;
-  return Item{.computed = SketchTextOf(sketch.registers)};
+  if (!sketch.failure) plain = Item{.computed = SketchTextOf(sketch.registers)};
 }
 
 bool HyperLogLog::IsText(ByteView value) {

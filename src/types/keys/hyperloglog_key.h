@@ -32,8 +32,8 @@ class HyperLogLog {
   // Adds the elements of all keys to the first.
   static std::optional<Failure> Merge(Slot& slot, std::span<const Bytes> names);
 
-  // Returns the key's string, given what its register and counter show.
-  static std::optional<Item> AsString(OpenKey& key, std::optional<Item> plain);
+  // Replaces what the key's register and counter show, if the key's string is a sketch.
+  static void ShowAsString(OpenKey& key, std::optional<Item>& plain);
   static bool IsText(ByteView value);
   // Whether both are texts of the same registers, in any encoding and with any cached count.
   static bool AreEqual(ByteView one, ByteView other);

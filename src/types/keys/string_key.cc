@@ -7,7 +7,9 @@
 namespace meridian::types {
 
 std::optional<Item> String::Read(OpenKey& key) {
-  return HyperLogLog::AsString(key, key.Find(Kind::kRegister, {}));
+  std::optional<Item> item = key.Find(Kind::kRegister, {});
+  HyperLogLog::ShowAsString(key, item);
+  return item;
 }
 
 // The string is read first, because that needs only its own rows.

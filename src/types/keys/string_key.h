@@ -30,7 +30,7 @@ class String {
   void IncreaseTo(ByteView sum) { key_->AddUpTo(Kind::kRegister, {}, sum); }
 
  private:
-  String(OpenKey& key, std::optional<Item> item) : key_(&key), item_(std::move(item)) {}
+  String(OpenKey& key, std::optional<Item>&& item) : key_(&key), item_(std::move(item)) {}
 
   OpenKey* key_;
   std::optional<Item> item_;

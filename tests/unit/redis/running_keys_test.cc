@@ -7,24 +7,24 @@ namespace {
 
 TEST(RunningKeysTest, OneCommandAtATimeIsAtWorkOnAKey) {
   RunningKeys keys;
-  EXPECT_TRUE(keys.Take(Use::kReads, {"a", "a"}));
-  EXPECT_FALSE(keys.Take(Use::kReads, {"a"}));
-  EXPECT_FALSE(keys.Take(Use::kWrites, {"b", "a"}));
-  EXPECT_TRUE(keys.Take(Use::kWrites, {"b"})) << "what was refused took nothing";
-  keys.GiveBack({"a", "a"});
-  EXPECT_TRUE(keys.Take(Use::kWrites, {"a"}));
-  EXPECT_FALSE(keys.Take(Use::kReads, {"a"}));
+  EXPECT_TRUE(keys.Take(Use::kReads, {1, 1}));
+  EXPECT_FALSE(keys.Take(Use::kReads, {1}));
+  EXPECT_FALSE(keys.Take(Use::kWrites, {2, 1}));
+  EXPECT_TRUE(keys.Take(Use::kWrites, {2})) << "what was refused took nothing";
+  keys.GiveBack({1, 1});
+  EXPECT_TRUE(keys.Take(Use::kWrites, {1}));
+  EXPECT_FALSE(keys.Take(Use::kReads, {1}));
 }
 
 TEST(RunningKeysTest, WhoReadsAllIsAlone) {
   RunningKeys keys;
-  EXPECT_TRUE(keys.Take(Use::kWrites, {"a"}));
+  EXPECT_TRUE(keys.Take(Use::kWrites, {1}));
   EXPECT_FALSE(keys.Take(Use::kAllKeys, {}));
-  keys.GiveBack({"a"});
+  keys.GiveBack({1});
   EXPECT_TRUE(keys.Take(Use::kAllKeys, {}));
-  EXPECT_FALSE(keys.Take(Use::kReads, {"b"}));
+  EXPECT_FALSE(keys.Take(Use::kReads, {2}));
   keys.GiveBack({});
-  EXPECT_TRUE(keys.Take(Use::kReads, {"b"}));
+  EXPECT_TRUE(keys.Take(Use::kReads, {2}));
 }
 
 }  // namespace

@@ -67,24 +67,44 @@ TEST(RowCacheTest, HotRowsOutlastManyThatAreUsedOnce) {
   EXPECT_LT(misses, 3 * hot);
 }
 
-TEST(RowCacheTest, AKeyHasNoElementsUntilOneIsStored) {
+TEST(RowCacheTest, TheElementsOfAKeyFollowItsRows) {
+  using Elements = std::vector<Bytes>;
   RowCache cache(kRowCacheBudget);
   cache.Store(CachedKey(1), {});
-  EXPECT_FALSE(cache.HasNoElements(CachedKey(1)));
-  cache.NoteNoElements(CachedKey(1));
+  EXPECT_EQ(cache.ElementsOf(CachedKey(1)), nullptr);
+  cache.NoteElements(CachedKey(1), {"sb"});
   cache.Store(CachedKey(1), CachedRow(1, 10));
   cache.Store(CachedKey(2, "sx"), CachedRow(2, 10));
-  EXPECT_TRUE(cache.HasNoElements(CachedKey(1)));
-  cache.Store(CachedKey(1, "sx"), CachedRow(3, 5000));
-  EXPECT_FALSE(cache.HasNoElements(CachedKey(1)));
+  cache.Store(CachedKey(1, "sabsent"), {});
+  EXPECT_EQ(*cache.ElementsOf(CachedKey(1)), Elements{"sb"});
+  cache.Store(CachedKey(1, "sc"), CachedRow(3, 5000));
+  cache.Forget(CachedKey(1, "sa"));
+  EXPECT_EQ(*cache.ElementsOf(CachedKey(1)), (Elements{"sa", "sb", "sc"}));
+  cache.Store(CachedKey(1, "sb"), {});
+  EXPECT_EQ(*cache.ElementsOf(CachedKey(1)), (Elements{"sa", "sc"}));
+}
+
+TEST(RowCacheTest, TheElementsOfAKeyAreForgottenWhenItIsNoLongerSmall) {
+  RowCache cache(kRowCacheBudget);
+  for (const std::uint64_t key : {1U, 2U}) {
+    cache.Store(CachedKey(key), {});
+    cache.NoteElements(CachedKey(key), {});
+  }
+  for (std::size_t i = 0; i <= RowCache::kElementsMax; ++i) {
+    EXPECT_NE(cache.ElementsOf(CachedKey(1)), nullptr);
+    cache.Store(CachedKey(1, "s" + std::to_string(i)), CachedRow(i + 1, 10));
+  }
+  EXPECT_EQ(cache.ElementsOf(CachedKey(1)), nullptr);
+  cache.Store(CachedKey(2, Bytes(RowCache::kElementBytesMax + 1, 's')), CachedRow(1, 10));
+  EXPECT_EQ(cache.ElementsOf(CachedKey(2)), nullptr);
 }
 
 TEST(RowCacheTest, ARowDoesNotInheritWhatWasKnownOfTheOneInItsPlace) {
   RowCache cache(0);
   for (std::uint64_t i = 0; i < 20; ++i) {
     cache.Store(CachedKey(i), {});
-    EXPECT_FALSE(cache.HasNoElements(CachedKey(i)));
-    cache.NoteNoElements(CachedKey(i));
+    EXPECT_EQ(cache.ElementsOf(CachedKey(i)), nullptr);
+    cache.NoteElements(CachedKey(i), {});
   }
 }
 

@@ -23,8 +23,9 @@ class ForwarderTest : public ::testing::Test {
     }
   }
   void Start(const api::KeyCommand& command, Duration timeout = 4s) {
-    auto request = Resolve(ring, signer, command);
-    forwarder.Start(At(1s), 5, std::move(std::get<KeyRequest>(request)), timeout);
+    KeyRequest request{command};
+    ASSERT_FALSE(Resolve(ring, signer, request));
+    forwarder.Start(At(1s), 5, std::move(request), timeout);
   }
   void StartPut() { Start(api::Put{TheirKey(), "value"}); }
   // It must run once, and any replica may run it.

@@ -16,14 +16,14 @@ class KeyRequestTest : public ::testing::Test {
 };
 
 TEST_F(KeyRequestTest, HasThePlaceOfItsKey) {
-  auto resolved = Resolve(ring, signer, api::Put{{"fast", "key"}, "value"});
-  const auto* request = std::get_if<KeyRequest>(&resolved);
-  ASSERT_NE(request, nullptr);
-  EXPECT_EQ(request->row.key, "key");
-  EXPECT_EQ(request->row.space, NamespaceId{2});
-  EXPECT_EQ(request->partition, PlaceOf(ring, {"fast", "key"}));
-  EXPECT_EQ(request->list, ring.ListOf(request->partition));
-  EXPECT_FALSE(request->read);
+  KeyRequest request{api::Put{{"fast", "key"}, "value"}};
+  ASSERT_FALSE(Resolve(ring, signer, request));
+  EXPECT_EQ(request.token, request.row.token());
+  EXPECT_EQ(request.row.key, "key");
+  EXPECT_EQ(request.row.space, NamespaceId{2});
+  EXPECT_EQ(request.partition, PlaceOf(ring, {"fast", "key"}));
+  EXPECT_EQ(request.list, ring.ListOf(request.partition));
+  EXPECT_FALSE(request.read);
 }
 
 TEST_F(KeyRequestTest, KnowsWhatItsClientHadRead) {
@@ -31,18 +31,16 @@ TEST_F(KeyRequestTest, KnowsWhatItsClientHadRead) {
   crdt::ContextToken token;
   token.own = {kA, 3};
   const Bytes context = crdt::SealToken(token, row, signer);
-  auto resolved = Resolve(ring, signer, api::Delete{{"default", "key"}, context});
-  ASSERT_TRUE(std::holds_alternative<KeyRequest>(resolved));
-  EXPECT_EQ(std::get<KeyRequest>(resolved).read->own, token.own);
-  resolved = Resolve(ring, signer, api::Delete{{"default", "other"}, context});
-  ASSERT_TRUE(std::holds_alternative<api::ClientAnswer>(resolved)) << "it is of another key";
-  EXPECT_EQ(std::get<api::ClientAnswer>(resolved).status, api::Status::kBadRequest);
+  KeyRequest request{api::Delete{{"default", "key"}, context}};
+  ASSERT_FALSE(Resolve(ring, signer, request));
+  EXPECT_EQ(request.read.value().own, token.own);
+  KeyRequest of_other{api::Delete{{"default", "other"}, context}};
+  EXPECT_EQ(Resolve(ring, signer, of_other).value().status, api::Status::kBadRequest);
 }
 
 TEST_F(KeyRequestTest, WhatCannotBeServedIsRefused) {
-  const auto resolved = Resolve(ring, signer, api::Get{{"nothing", "key"}});
-  ASSERT_TRUE(std::holds_alternative<api::ClientAnswer>(resolved));
-  EXPECT_EQ(std::get<api::ClientAnswer>(resolved).status, api::Status::kBadRequest);
+  KeyRequest request{api::Get{{"nothing", "key"}}};
+  EXPECT_EQ(Resolve(ring, signer, request).value().status, api::Status::kBadRequest);
 }
 
 TEST_F(KeyRequestTest, DeletesNeedLessRoomThanPuts) {
