@@ -24,12 +24,32 @@ PrefixMap::PrefixMap(const std::map<Bytes, NamespaceId>& owners) {
   }
 }
 
-// Every prefix of the key is also one of the last entry that does not come after the key.
+// Every prefix of the key is also one of the last entry that does not come after the key. The
+// entries between two bounds begin with what the key shares with both, so those bytes are not
+// compared again.
 NamespaceId PrefixMap::Find(ByteView key) const {
-  const auto precedes = [](ByteView sought, const Owned& owned) { return sought < owned.prefix; };
-  const Owned* owned = &*(std::upper_bound(prefixes_.begin(), prefixes_.end(), key, precedes) - 1);
-  while (!key.starts_with(owned->prefix)) owned = &prefixes_[owned->parent];
-  return owned->space;
+  const Owned* const all = prefixes_.data();
+  std::size_t low = 0;
+  std::size_t high = prefixes_.size();
+  std::size_t shared_with_low = 0;
+  std::size_t shared_with_high = 0;
+  while (high - low > 1) {
+    const std::size_t middle = (low + high) / 2;
+    const ByteView prefix = all[middle].prefix;
+    const std::size_t shorter = std::min(key.size(), prefix.size());
+    std::size_t shared = std::min(shared_with_low, shared_with_high);
+    while (shared < shorter && key[shared] == prefix[shared]) ++shared;
+    if (shared < shorter ? Bytes::traits_type::lt(key[shared], prefix[shared])
+                         : shared < prefix.size()) {
+      high = middle;
+      shared_with_high = shared;
+    } else {
+      low = middle;
+      shared_with_low = shared;
+    }
+  }
+  while (all[low].prefix.size() > shared_with_low) low = all[low].parent;
+  return all[low].space;
 }
 
 bool PrefixMap::HasAnyOf(NamespaceId space, ByteView beginning) const {
