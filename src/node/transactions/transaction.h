@@ -1,7 +1,7 @@
 // Runs the program of an api::Transact as an ordered batch, on the sequencer's copy of its slot.
 //
 //     RunStep(now, request, ...)                    barrier ───> program ──> writes ──> votes
-//     AnswerOfTransaction(outcome)                  what the run that counted has returned
+//     AnswerTransaction(outcome)                    what the run that counted has returned
 
 #pragma once
 
