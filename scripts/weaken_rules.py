@@ -248,6 +248,10 @@ WEAKENINGS = {
         "moves/key_mover.cc", "Prepend({kMarkTargets, kDrain, kPurge})", "copied_ = Copied::kSome"
     ),
     "owed-pops": of_move("moves/key_mover.cc", "kAwaitPops,", ""),
+    "early-removal": of_move("client_service.cc", "homes_.requests().AwaitsLeftNamespace() ||", ""),
+    "emptied-home": of_move(
+        "homes/home_requests.cc", "request.tries == 0 ? ObjectionOfMove", "false ? ObjectionOfMove"
+    ),
 }
 
 
