@@ -131,8 +131,7 @@ void GatewayNode::Receive(Moment now, Message message) {
   }
 }
 
-// Batches and reads under way were meant for the primaries of another view; who wants them sends
-// them again.
+// Reads under way were meant for the primaries of another view; who wants them asks again.
 void GatewayNode::FollowView() {
   FollowRegions();
   life_.FollowView();
@@ -140,7 +139,7 @@ void GatewayNode::FollowView() {
   for (auto& [id, remote] : remotes_) remote.DropReleased(now_);
   proof_.Reset();
   source_.Reset();
-  writer_.Forget();
+  writer_.FollowView();
   reader_.Forget();
   view_.FollowRing();
   audit_.FollowView(now_);

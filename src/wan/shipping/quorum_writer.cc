@@ -40,6 +40,12 @@ bool QuorumWriter::HasRoomFor(std::size_t size) const {
   return of_alike < kBatchBytesMax;
 }
 
+QuorumWriter::Holders QuorumWriter::HoldersOf(crdt::PartitionKey partition) const {
+  const topology::PreferenceList* list = ring_.ListOf(partition);
+  if (list == nullptr || ring_.topology().FindPlacement(partition.placement)->HasLog()) return {};
+  return {PrimariesOf(list), PrimariesOf(ring_.AlsoWrittenTo(partition))};
+}
+
 void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate> rows) {
   Pending pending;
   for (const crdt::RowUpdate& row : rows) pending.size += row.ApproximateBytes();
@@ -48,33 +54,31 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
   pending.ticket = ticket;
   pending.next_resend = now.monotonic + kBatchResendAfter + ExtraTimeFor(pending.size);
   pending.deadline = now.monotonic + kGiveUpAfter + 2 * ExtraTimeFor(pending.size);
-  // By who must hold a row: W of these, and while it moves W of those as well.
-  using Holders = std::pair<std::vector<NodeId>, std::vector<NodeId>>;
-  std::map<Holders, std::vector<std::uint32_t>> groups;
+  std::map<Holders, std::vector<RowPlace>> groups;
   for (std::uint32_t place = 0; place < rows.size(); ++place) {
     const crdt::RowUpdate& row = rows[place];
     const auto key = ring_.PartitionOfToken(row.key.placement, row.key.token());
-    const topology::PreferenceList* list = ring_.ListOf(key);
-    if (list == nullptr || ring_.topology().FindPlacement(key.placement)->HasLog()) {
+    Holders holders = HoldersOf(key);
+    if (holders.first.empty()) {
       pending.without_list.push_back(place);
       continue;
     }
-    groups[{PrimariesOf(list), PrimariesOf(ring_.AlsoWrittenTo(key))}].push_back(place);
+    groups[std::move(holders)].push_back({place, 0, key, NewestOf(row.row)});
   }
   std::map<NodeId, local::Replicate> messages;
   for (const auto& [holders, members] : groups) {
     const auto& [primaries, also] = holders;
     pending.quorums.emplace_back(primaries, primaries.size() / 2 + 1);
     pending.quorums.back().AlsoRequire(also);
+    pending.holders.push_back(holders);
     for (const NodeId node : pending.quorums.back().waiting()) {
       local::Replicate& message = messages[node];
       message.id = id;
       message.deadline = local::RequestDeadline::Until(now.monotonic, pending.deadline);
-      for (const std::uint32_t place : members) message.rows.push_back(rows[place]);
+      for (const RowPlace& row : members) message.rows.push_back(rows[row.place]);
     }
-    for (const std::uint32_t place : members) {
-      pending.rows.push_back({place, pending.quorums.size() - 1, NewestOf(rows[place].row)});
-    }
+    for (const RowPlace& row : members)
+      pending.rows.emplace_back(row).quorum = pending.quorums.size() - 1;
   }
   // A row that is neither in a quorum nor left to its sender would be acknowledged unwritten.
   MERIDIAN_CHECK(pending.rows.size() + pending.without_list.size() == rows.size());
@@ -140,10 +144,26 @@ QuorumWriter::Batches::iterator QuorumWriter::Forget(Batches::iterator batch) {
   return next;
 }
 
-void QuorumWriter::Forget() {
-  batches_.clear();
-  ids_.clear();
-  bytes_ = 0;
+bool QuorumWriter::HoldsInThisView(const Pending& pending) const {
+  const auto has_same_holders = [&](const RowPlace& row) {
+    return HoldersOf(row.partition) == pending.holders[row.quorum];
+  };
+  return pending.without_list.empty() && !ring_.topology().IsRemoved(pending.ticket.from.region) &&
+         std::ranges::all_of(pending.rows, has_same_holders);
+}
+
+void QuorumWriter::SendToTheSilent(const Pending& pending) {
+  for (const auto& [node, body] : pending.messages) turn_.Send(ring_.Process(node), body);
+}
+
+void QuorumWriter::FollowView() {
+  for (auto batch = batches_.begin(); batch != batches_.end();) {
+    if (HoldsInThisView(batch->second)) {
+      SendToTheSilent(batch++->second);
+    } else {
+      batch = Forget(batch);
+    }
+  }
 }
 
 void QuorumWriter::Tick(Moment now) {
@@ -156,7 +176,7 @@ void QuorumWriter::Tick(Moment now) {
     }
     if (now.monotonic >= pending.next_resend) {
       pending.next_resend = now.monotonic + kBatchResendAfter + ExtraTimeFor(pending.size);
-      for (const auto& [node, body] : pending.messages) turn_.Send(ring_.Process(node), body);
+      SendToTheSilent(pending);
     }
     ++batch;
   }

@@ -13,6 +13,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "base/turn.h"
@@ -51,8 +52,9 @@ class QuorumWriter {
   // primaries in this region, by the view that it has now, are left.
   void Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate> rows);
   void OnAck(NodeId from, std::uint64_t id);
-  // What is under way is given up; its senders will send it again.
-  void Forget();
+  // Nodes acknowledge nothing of another view, so those that have not answered are asked again. A
+  // batch whose rows have other holders now is given up, and its sender will send it again.
+  void FollowView();
   void Tick(Moment now);
   Instant NextDeadline() const;
   std::vector<Written> TakeWritten() { return std::exchange(written_, {}); }
@@ -67,9 +69,12 @@ class QuorumWriter {
   std::size_t bytes() const { return bytes_; }
 
  private:
+  // W of the first must hold a row, and while it moves W of the second as well.
+  using Holders = std::pair<std::vector<NodeId>, std::vector<NodeId>>;
   struct RowPlace {
     std::uint32_t place = 0;  // in the batch
     std::size_t quorum = 0;   // index of its
+    crdt::PartitionKey partition;
     std::optional<Newest> newest;
   };
   struct Pending {
@@ -77,6 +82,7 @@ class QuorumWriter {
     std::size_t size = 0;
     std::vector<RowPlace> rows;               // ascending places
     std::vector<local::WriteQuorum> quorums;  // one for every set of primaries
+    std::vector<Holders> holders;             // Each quorum is of these.
     std::map<NodeId, Bytes> messages;         // what each primary was sent
     std::vector<std::uint32_t> without_list;  // places of rows that nobody here is to hold
     Instant next_resend;
@@ -84,6 +90,10 @@ class QuorumWriter {
   };
   using Batches = std::map<std::uint64_t, Pending>;
   bool HasRoomFor(std::size_t size) const;
+  // There are none if this region takes no such rows from gateways.
+  Holders HoldersOf(crdt::PartitionKey partition) const;
+  bool HoldsInThisView(const Pending& pending) const;
+  void SendToTheSilent(const Pending& pending);
   void Settle(Batches::iterator batch);
   static Written Result(const Pending& pending);
   Batches::iterator Forget(Batches::iterator batch);

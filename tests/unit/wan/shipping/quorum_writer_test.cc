@@ -35,6 +35,11 @@ class QuorumWriterTest : public ::testing::Test {
     ADD_FAILURE() << "all partitions have the same primaries";
     return key;
   }
+  void ChangeTo(topology::Topology next) {
+    ++next.epoch.value;
+    ring.Adopt(*ViewForLayout(FirstView(ring.topology(), {}), kUs, FirstView(next, {}).layout));
+    writer.FollowView();
+  }
   auto Replicates() { return Sent<local::Replicate>(turn.Take()); }
   std::uint64_t WriteAndTakeId(Moment now, std::vector<crdt::RowUpdate> rows) {
     writer.Write(now, ticket, std::move(rows));
@@ -187,7 +192,7 @@ TEST_F(QuorumWriterTest, WhatItTakesOfAllSendersTogetherItCanKeep) {
     }
     EXPECT_EQ(writer.in_flight(), senders);
     EXPECT_LE(writer.bytes(), 64U << 20);
-    writer.Forget();
+    writer.Tick(At(1h));
     turn.Take();
   }
 }
@@ -209,12 +214,28 @@ TEST_F(QuorumWriterTest, AcksToAnEarlierProcessAreNotForThisOne) {
   EXPECT_TRUE(writer.TakeWritten().empty());
 }
 
-TEST_F(QuorumWriterTest, WhatIsForgottenTakesNoRoom) {
+TEST_F(QuorumWriterTest, InAViewWithTheSameHoldersTheSilentAreAskedAgainAtOnce) {
   const crdt::RowKey key = KeyIn(ring, 0);
-  writer.Write(At(0s), ticket, {Written(key, {kB, 1}, Bytes(1 << 20, 'v'))});
+  const std::vector<NodeId> primaries = Primaries(key);
+  const std::uint64_t id = WriteAndTakeId(At(0s), {Written(key, {kB, 1})});
+  writer.OnAck(primaries[0], id);
+  ChangeTo(ring.topology());
+  EXPECT_EQ(Replicates().size(), 2U);
+  writer.OnAck(primaries[1], id);
+  EXPECT_EQ(writer.TakeWritten().size(), 1U);
+}
+
+TEST_F(QuorumWriterTest, ABatchWhoseRowsHaveOtherHoldersIsGivenUpAndTakesNoRoom) {
+  const crdt::RowKey key = KeyIn(ring, 0);
+  WriteAndTakeId(At(0s), {Written(key, {kB, 1}, Bytes(1 << 20, 'v'))});
   EXPECT_GT(writer.bytes(), 3U << 20);
-  writer.Forget();  // the ring is another one, and the batch comes again
+  topology::Topology next = ring.topology();
+  std::erase_if(next.regions[0].nodes,
+                [&](const topology::Node& node) { return node.id == Primaries(key)[0]; });
+  ChangeTo(next);
   EXPECT_EQ(writer.bytes(), 0U);
+  EXPECT_TRUE(Replicates().empty());
+  EXPECT_TRUE(writer.TakeWritten().empty());
 }
 
 }  // namespace
