@@ -54,6 +54,10 @@ def of_move(file: str, rule: str, weakened: str) -> Weakening:
     return Weakening("node/" + file, rule, weakened, "KeyMovesTest.*:*RestartDuringMoveTest.*")
 
 
+def of_hold(file: str, rule: str, weakened: str) -> Weakening:
+    return Weakening(file, rule, weakened, "*BusyKeyMovesTest.*")
+
+
 WEAKENINGS = {
     "expire-by-stamp": Weakening(
         "types/writes.cc", "std::max(edit.extent.highest_era, next.deleted_at)", "stamp"
@@ -251,6 +255,12 @@ WEAKENINGS = {
     "early-removal": of_move("client_service.cc", "homes_.requests().AwaitsLeftNamespace() ||", ""),
     "emptied-home": of_move(
         "homes/home_requests.cc", "request.tries == 0 ? ObjectionOfMove", "false ? ObjectionOfMove"
+    ),
+    "rows-at-hold": of_hold(
+        "local/membership/view_change.cc", "return view == before_hold_ ||", "return false &&"
+    ),
+    "recovered-rows": of_hold(
+        "local/ordered/sequencer.cc", "!log().Seen(partition_).Contains(version.dot)", "false"
     ),
 }
 

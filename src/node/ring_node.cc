@@ -255,7 +255,7 @@ void RingNode::Decode(Moment now, Message message, local::Addressee addressee) {
 
 // A message that was parked is judged anew, as if the network had delayed it.
 void RingNode::Take(Moment now, ParkedWork<Arrival>::Item arrival) {
-  const local::RingMessage& message = arrival.work.message;
+  local::RingMessage& message = arrival.work.message;
   if (local::NeedsOf(message).room &&
       !disk_intake_.Fit(options_.Room(), arrival.work.envelope.from, arrival.work.message)) {
     ++refused_for_room_;
@@ -325,9 +325,15 @@ void RingNode::Prefetched(Moment now, const std::vector<std::uint64_t>& ids) {
   for (local::Part* const part : parts_) part->OnPrefetched(now, ids);
 }
 
-bool RingNode::IsOfThisView(Moment now, const Message& message, const local::RingMessage& decoded) {
+bool RingNode::IsOfThisView(Moment now, const Message& message, local::RingMessage& decoded) {
   if (!local::NeedsOf(decoded).same_view || view_change_.Accept(now, message.from, message.view))
     return true;
+  auto* const copies = std::get_if<local::Replicate>(&decoded);
+  if (copies != nullptr && view_change_.KeepsRowsOf(message.view)) {
+    copies->id = 0;  // It gets no answer, and so counts for no quorum.
+    copies->deadline = {};
+    return true;
+  }
   if (const auto* forward = std::get_if<local::Forward>(&decoded)) {
     clients_.RefuseForward(message.from, *forward);
   } else if (const auto* group = std::get_if<local::ForwardGroup>(&decoded)) {

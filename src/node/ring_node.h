@@ -116,7 +116,7 @@ class RingNode final : public Machine {
   bool TryDispatch(Moment now, Arrival& arrival, ReadGate& gate);
   // Whether a message that only counts among nodes of one view may be taken; if not, its sender
   // knows.
-  bool IsOfThisView(Moment now, const Message& message, const local::RingMessage& decoded);
+  bool IsOfThisView(Moment now, const Message& message, local::RingMessage& decoded);
   // What became of views, and of this node's part in a change.
   void TellProgress(Moment now);
   void Dispatch(Moment now, ProcessId from, local::RingMessage& message);

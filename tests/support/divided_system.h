@@ -25,8 +25,9 @@ class DividedSystem : public testing::Test {
     return {{Place::kMerged, Place::kWithRest}, false, topology::Merge::kLoose};
   }
 
-  explicit DividedSystem(const KeyDivision& division = Usual(), Plant plant = Plant::kNothing)
-      : s_(ClusterOptions{.topology = MakeDividedTopology({1, 1, 1, 1, 4, 3, 1}, {1},
+  explicit DividedSystem(const KeyDivision& division = Usual(), Plant plant = Plant::kNothing,
+                         std::uint32_t nodes = 1)
+      : s_(ClusterOptions{.topology = MakeDividedTopology({nodes, 1, 1, nodes, 4, 3, nodes}, {1},
                                                           topology::Survives::kRegion, division),
                           .plant = plant}) {
     s_.cluster().network().SetQuality({}, {kOneWay, kOneWay});
@@ -34,9 +35,9 @@ class DividedSystem : public testing::Test {
   }
 
  protected:
-  std::shared_ptr<RedisConnection> Connect(std::uint16_t region) {
+  std::shared_ptr<RedisConnection> Connect(std::uint16_t region, std::uint32_t node = 1) {
     return std::make_shared<RedisConnection>(
-        s_.cluster(), Scenario::Node(region, 1),
+        s_.cluster(), Scenario::Node(region, node),
         RedisConnectionOptions{.has_usual_room = true, .spaces = {}});
   }
   // The result grows as the replies come.

@@ -27,6 +27,15 @@ constexpr std::uint8_t kViewVersion = 1;
 // By which voters draw apart before they take a step that is due.
 constexpr Duration kStepApart = std::chrono::milliseconds(250);
 
+// The mover proposes such an epoch, and changes nothing else in it.
+bool OnlyBeginsHold(const View& before, const View& after) {
+  const std::optional<topology::KeyMove>& move = after.layout.topology.key_move;
+  return move && move->stage == topology::KeyMove::Stage::kHolding &&
+         move->term == after.layout.epoch().value &&
+         move->term == before.layout.epoch().value + 1 && after.number == before.number + 1 &&
+         before.stage == Stage::kStable;
+}
+
 std::optional<View> StoredView(const Storage& disk) {
   const auto stored = OrStop(disk.Get(Column::kMeta, kViewKey));
   if (!stored) return std::nullopt;
@@ -159,6 +168,13 @@ bool ViewChange::Accept(Moment now, ProcessId from, std::uint64_t view) {
   return false;
 }
 
+// A node that is behind cannot tell what the next view is, so it keeps them throughout the copy.
+bool ViewChange::KeepsRowsOf(std::uint64_t view) const {
+  const std::optional<topology::KeyMove>& move = view_.layout.topology.key_move;
+  const bool may_hold_next = move && move->stage == topology::KeyMove::Stage::kCopying;
+  return view == before_hold_ || (may_hold_next && view == view_.number + 1);
+}
+
 void ViewChange::Tell(Moment now, ProcessId to) {
   const auto [told, is_first] = told_.emplace(to, now.monotonic);
   if (!is_first && now.monotonic - told->second < options_.tell_again) return;
@@ -203,6 +219,7 @@ void ViewChange::Adopt(Moment now, View view) {
     return log_.Write(Severity::kError, "view " + std::to_string(view.number) +
                                             " cannot be used here: it lacks this region");
   }
+  before_hold_ = OnlyBeginsHold(view_, view) ? std::optional(view_.number) : std::nullopt;
   view_ = std::move(view);
   ring_.Adopt(view_);
   Store();

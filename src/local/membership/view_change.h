@@ -69,6 +69,9 @@ class ViewChange final : public Part {
   // Whether a message of this view may be processed, because sender and receiver are in the same
   // view. If not, the one that is ahead tells the other, or the one that is behind asks.
   bool Accept(Moment now, ProcessId from, std::uint64_t view);
+  // Whether the rows that were sent in that other view may be kept all the same. They may at the
+  // beginning of a hold of moving keys, which waits until every replica has them.
+  bool KeepsRowsOf(std::uint64_t view) const;
   // Call this for any message: a node that sends anything has not gone, even if its notices are
   // held up by a full disk.
   void Heard(Moment now, ProcessId from);
@@ -159,6 +162,8 @@ class ViewChange final : public Part {
   ViewChangeOptions options_;
   Paxos paxos_;
   topology::View view_;
+  // This is the view before the present one, if that has only begun a hold.
+  std::optional<std::uint64_t> before_hold_;
   ViewNotice own_;
   std::map<ProcessId, ViewNotice> notices_;
   std::map<ProcessId, Instant> heard_at_;  // of those that sent one, any message

@@ -460,10 +460,14 @@ bool Sequencer::Syncs(const std::vector<crdt::RowUpdate>& rows) const {
 
 // An actor mints only while it holds all that it has minted (rule 2).
 bool Sequencer::Apply(std::vector<crdt::RowUpdate> rows, bool waits_for_sync) {
-  const bool is_shipped = leads_ && context_.ring.LeavesRegion(partition_.placement);
+  const bool leaves_region = context_.ring.LeavesRegion(partition_.placement);
+  const auto is_new = [&](const crdt::Version& version) {
+    return !log().Seen(partition_).Contains(version.dot);
+  };
   bool is_kept = true;
   for (crdt::RowUpdate& update : rows) {
-    if (is_shipped) {
+    // Rows that a takeover is the first to write would otherwise wait for the gateways' log reads.
+    if (leaves_region && (leads_ || std::ranges::any_of(update.row.versions, is_new))) {
       is_kept = context_.replica.Apply(update) && is_kept;
       const BatchId after = waits_for_sync ? context_.turn.Barrier() : BatchId{};
       context_.minted.push_back({std::move(update), after});
