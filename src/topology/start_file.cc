@@ -27,7 +27,12 @@ std::string HowToApply(const TopologyPlan& difference, const Topology& file,
   if (!difference.refusals.empty()) {
     return "It cannot be applied: " + difference.refusals.front();
   }
-  if (file.epoch == Epoch{}) return "To apply it: meridian topology apply " + name;
+  if (file.epoch == Epoch{}) {
+    return "If it is out of date, replace it by the output of `meridian topology show`. If it is "
+           "new, "
+           "apply it: meridian topology apply " +
+           name;
+  }
   const std::string next = std::to_string(in_force.epoch.value + 1);
   return (file.epoch.value == in_force.epoch.value + 1
               ? "To apply it: "

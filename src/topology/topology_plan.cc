@@ -482,8 +482,9 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
                            (next.redis_sharded ? "only the slots of a node" : "the whole region"));
   }
   if (present.global_pubsub != next.global_pubsub) {
+    const char* const why = next.omits_pubsub ? ", as the file has no \"pubsub: regional\"" : "";
     plan.changes.push_back(std::string("Pub/Sub becomes ") +
-                           (next.global_pubsub ? "global" : "regional"));
+                           (next.global_pubsub ? "global" : "regional") + why);
   }
   CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);

@@ -249,6 +249,7 @@ TEST_F(KeyMovesTest, AListStopsAMoveToMergedDataUntilItIsGone) {
   Edit(WithB(Place::kMerged));
   EXPECT_FALSE(AwaitEnd(seconds(35)));
   EXPECT_THAT(Problems(), testing::AllOf(HasSubstr("the move of keys does not end"),
+                                         HasSubstr("a list cannot be merged"),
                                          testing::Not(HasSubstr("secret"))));
   EXPECT_EQ(Say(2, {"LPOP", "b:secret"}), Text("x"));
   EXPECT_TRUE(AwaitEnd());

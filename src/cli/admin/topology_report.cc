@@ -146,7 +146,7 @@ std::string RegionText(const RegionPlan& region, const PartitionSizes& sizes) {
   const Flow total = TotalOf(flows);
   std::string text = "\n" + region.name + ": ";
   if (region.moves.empty()) {
-    text += "nothing moves\n";
+    text += "no replica moves\n";
   } else {
     const double part = region.copies == 0 ? 0
                                            : 100.0 * static_cast<double>(total.copies) /

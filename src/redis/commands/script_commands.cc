@@ -80,7 +80,8 @@ class ScriptCalls {
     if (!MayRunInside(*command, is_in_home)) return Refuse(kNotInScripts);
     bool are_near = true;
     ForEachKey(*command, words, [&](ByteView key) { are_near &= run_->slot.Contains(key); });
-    if (!are_near) return Refuse("ERR " + Bytes(types::kOtherSlot));
+    if (!are_near)
+      return Refuse("ERR " + Bytes(types::kOtherSlot) + ". They must also lie in one namespace");
     return RunInside(*run_, command, words, resp);
   }
 

@@ -215,6 +215,9 @@ class ConversingCopier final : public api::KeyCopier {
       } else if (type == "string") {
         copies_.push_back(std::make_unique<LargeStringCopy>(job_, key, deadline_ms));
       } else if (type == "list" || type == "stream") {
+        if (job_.has_merged_target)
+          return Fail("a " + Bytes(type) + " cannot be merged; delete it, or take the move back",
+                      key);
         copies_.push_back(BeginSequenceCopy(job_, key, type, deadline_ms));
       } else {
         copies_.push_back(BeginCollectionCopy(job_, key, type, deadline_ms));
