@@ -29,8 +29,7 @@ std::string HowToApply(const TopologyPlan& difference, const Topology& file,
   }
   if (file.epoch == Epoch{}) {
     return "If it is out of date, replace it by the output of `meridian topology show`. If it is "
-           "new, "
-           "apply it: meridian topology apply " +
+           "new, apply it: meridian topology apply " +
            name;
   }
   const std::string next = std::to_string(in_force.epoch.value + 1);
