@@ -45,15 +45,20 @@ class BusyKeyMovesTest : public testing::WithParamInterface<std::uint32_t>, publ
 
 TEST_P(BusyKeyMovesTest, TheFirstHoldIsCommittedWithoutWaitingForARepair) {
   using Stage = topology::KeyMove::Stage;
-  Edit(WithA(Place::kWithRest));
-  s_.RunFor(std::chrono::milliseconds(5200));  // The hold waits for the standbys.
-  ASSERT_TRUE(IsAt(Stage::kCopying));
-  WriteUntil([this] { return IsAt(Stage::kHolding); });
-  const Instant began = s_.now();
-  WriteUntil([this] { return !IsAt(Stage::kHolding); });
-  EXPECT_EQ(Present().committed_moves, 1U);
-  EXPECT_LT(s_.now() - began, 20 * kOneWay);
-  ASSERT_TRUE(AwaitEnd());
+  // Few messages are under way while the views of nodes differ, so one move may well miss them.
+  const std::uint32_t moves = GetParam() == 1 ? 2 : 16;
+  for (std::uint32_t move = 1; move <= moves; move += 2) {
+    Edit(WithA(Place::kWithRest));
+    s_.RunFor(std::chrono::milliseconds(5200));  // The hold waits for the standbys.
+    ASSERT_TRUE(IsAt(Stage::kCopying));
+    WriteUntil([this] { return IsAt(Stage::kHolding); });
+    const Instant began = s_.now();
+    WriteUntil([this] { return !IsAt(Stage::kHolding); });
+    ASSERT_EQ(Present().committed_moves, move);
+    ASSERT_LT(s_.now() - began, 20 * kOneWay) << move;
+    ASSERT_TRUE(AwaitEnd());
+    Move(WithA(Place::kMerged));
+  }
   ASSERT_TRUE(
       RunUntil([this] { return std::ranges::none_of(writers_, &RedisConnection::IsWaiting); }));
   EXPECT_GT(rounds_, 100);
