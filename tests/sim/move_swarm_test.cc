@@ -48,6 +48,10 @@ TEST(MoveSwarmTest, ACommandThatMeetsTheRemovalOfItsHomeIsRoutedAnew) {
   EXPECT_THAT(RunWithMoves(38000088).violations, testing::IsEmpty());
 }
 
+TEST(MoveSwarmTest, AWriteThatAnOutageLeavesInVotesReachesAllRegions) {
+  EXPECT_THAT(RunWithMoves(47002909).violations, testing::IsEmpty());
+}
+
 TEST(PlantedBugsInMovesTest, ChangesThatAreNotCopiedAreFound) {
   EXPECT_TRUE(IsFoundByMoves(Plant::kForgetChanges, 1));
 }

@@ -70,6 +70,9 @@ std::optional<std::string> DifferenceIn(SimCluster& cluster, crdt::PartitionKey 
   const Rows rows = rows_of(holders.front());
   const crdt::SeenVector& seen = cluster.ring_node(holders.front()).replica().log().Seen(key);
   for (const ProcessId other : holders) {
+    // After a region's outage, an acknowledged write may be in votes and in no copy.
+    if (cluster.ring_node(other).replica().open_votes().DotsOf(key) != nullptr)
+      return Name(key) + " has an open vote at " + ToString(other);
     const std::string pair =
         Name(key) + " differs between " + ToString(holders.front()) + " and " + ToString(other);
     const crdt::SeenVector& theirs = cluster.ring_node(other).replica().log().Seen(key);
