@@ -1,9 +1,11 @@
 #include "io/process/processes.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -44,6 +46,19 @@ std::vector<std::string> StatOf(Pid pid) {
   std::vector<std::string> fields;
   for (std::string field; rest >> field;) fields.push_back(std::move(field));
   return fields;
+}
+
+// Whether a server could bind this address, which it cannot while another one listens there.
+template <class Address>
+bool CanBind(int family, const Address& address) {
+  const int probe = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (probe < 0) return false;
+  const int on = 1;
+  const bool bound =
+      ::setsockopt(probe, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
+      ::bind(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+  ::close(probe);
+  return bound;
 }
 
 // The inode of the socket that listens on the port, from one of the kernel's two tables.
@@ -174,8 +189,13 @@ std::optional<std::uint64_t> ResidentBytesOf(Pid pid) {
 }
 
 std::optional<std::string> ListenerOf(std::uint16_t port) {
-  std::optional<std::string> inode = ListeningInode("/proc/net/tcp", port);
-  if (!inode) inode = ListeningInode("/proc/net/tcp6", port);
+  // Reading a table takes the kernel tens of milliseconds, so only a port that is in use is looked
+  // up.
+  std::optional<std::string> inode;
+  if (!CanBind(AF_INET, sockaddr_in{.sin_family = AF_INET, .sin_port = htons(port)}))
+    inode = ListeningInode("/proc/net/tcp", port);
+  if (!inode && !CanBind(AF_INET6, sockaddr_in6{.sin6_family = AF_INET6, .sin6_port = htons(port)}))
+    inode = ListeningInode("/proc/net/tcp6", port);
   if (!inode) return std::nullopt;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator("/proc", error)) {
