@@ -4,7 +4,7 @@
 //       static constexpr std::uint8_t kNumber = 20;     that byte
 //       ...
 //     };
-//     using RingMessage = std::variant<Ping, ...>;       all that a receiver may meet
+//     using RingMessage = TaggedUnion<Ping, ...>;        all that a receiver may meet
 //
 // A message says its number itself, so the order of such a list means nothing, and a message that
 // is added or goes changes the number of no other. Two of one number do not compile.
@@ -19,10 +19,10 @@
 #include <optional>
 #include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "base/tagged_union.h"
 
 namespace meridian {
 
@@ -38,11 +38,11 @@ namespace tagged {
 template <class Message, class List>
 inline constexpr bool kIsIn = false;
 template <class Message, class... All>
-inline constexpr bool kIsIn<Message, std::variant<All...>> = (std::is_same_v<Message, All> || ...);
+inline constexpr bool kIsIn<Message, TaggedUnion<All...>> = (std::is_same_v<Message, All> || ...);
 
 // Whether all numbers of a list differ and are from `first` to `last`.
 template <class... All>
-consteval bool AreNumbered(const std::variant<All...>*, unsigned first, unsigned last) {
+consteval bool AreNumbered(const TaggedUnion<All...>*, unsigned first, unsigned last) {
   std::array<bool, 256> taken{};
   bool are_numbered = true;
   for (const unsigned number : {unsigned{All::kNumber}...}) {
@@ -54,7 +54,7 @@ consteval bool AreNumbered(const std::variant<All...>*, unsigned first, unsigned
 
 template <class List, class Message>
 std::optional<Error> UnpackAs(ByteView fields, List& message) {
-  return TaggedCodec<Message>::Unpack(fields, message.template emplace<Message>());
+  return TaggedCodec<Message>::Unpack(fields, message.template Emplace<Message>());
 }
 
 template <class List>
@@ -62,8 +62,8 @@ using Unpacker = std::optional<Error> (*)(ByteView, List&);
 
 // Number -> what decodes that message; null where there is none.
 template <class... All>
-consteval auto Unpackers(const std::variant<All...>*) {
-  using List = std::variant<All...>;
+consteval auto Unpackers(const TaggedUnion<All...>*) {
+  using List = TaggedUnion<All...>;
   std::array<Unpacker<List>, 256> unpackers{};
   ((unpackers[All::kNumber] = &UnpackAs<List, All>), ...);
   return unpackers;

@@ -13,7 +13,7 @@ constexpr std::size_t kScarceCatchUpBytes = std::size_t{8} << 20;
 
 template <class... Kinds>
 bool IsMessageOf(const local::RingMessage& message) {
-  return (std::holds_alternative<Kinds>(message) || ...);
+  return (message.Is<Kinds>() || ...);
 }
 
 bool BringsValue(const crdt::RowUpdate& update) {
@@ -21,13 +21,13 @@ bool BringsValue(const crdt::RowUpdate& update) {
 }
 
 // Returns the rows that the message asks its receiver to write or to vote for, or null.
-template <class Variant>
-auto RowsToWriteIn(Variant& message) -> decltype(&std::get<local::Decided>(message).rows) {
+template <class Union>
+auto RowsToWriteIn(Union& message) -> decltype(&message.template As<local::Decided>().rows) {
   using Kind = local::VoteCall::Kind;
-  if (auto* const copies = std::get_if<local::Replicate>(&message)) return &copies->rows;
-  if (auto* const notice = std::get_if<local::Decided>(&message)) return &notice->rows;
-  if (auto* const missed = std::get_if<local::CatchUpRows>(&message)) return &missed->rows;
-  auto* const call = std::get_if<local::VoteCall>(&message);
+  if (auto* const copies = message.template If<local::Replicate>()) return &copies->rows;
+  if (auto* const notice = message.template If<local::Decided>()) return &notice->rows;
+  if (auto* const missed = message.template If<local::CatchUpRows>()) return &missed->rows;
+  auto* const call = message.template If<local::VoteCall>();
   const bool is_vote =
       call != nullptr && (call->kind == Kind::kAccept || call->kind == Kind::kOffer);
   return is_vote ? &call->vote.rows : nullptr;
@@ -44,7 +44,7 @@ bool MayHaveRowsToWrite(const Bytes& body) {
 
 bool DiskIntake::MayCatchUp(const local::RingMessage& message) {
   if (caught_up_bytes_ >= kScarceCatchUpBytes) return false;
-  if (const auto* const missed = std::get_if<local::CatchUpRows>(&message)) {
+  if (const auto* const missed = message.If<local::CatchUpRows>()) {
     for (const crdt::RowUpdate& update : missed->rows)
       caught_up_bytes_ += BringsValue(update) ? update.ApproximateBytes() : 0;
   }
@@ -69,7 +69,7 @@ bool DiskIntake::Fit(DiskRoom room, ProcessId from, local::RingMessage& message)
     return true;
   if (IsMessageOf<local::VoteCall>(message)) return false;
   // Without an id it is not acknowledged.
-  if (auto* const copies = std::get_if<local::Replicate>(&message)) {
+  if (auto* const copies = message.If<local::Replicate>()) {
     copies->id = 0;
     copies->deadline = {};
   }

@@ -35,30 +35,29 @@ DiskUse DiskUseOfBody(const T& message) {
 }  // namespace
 
 DiskUse DiskUseOf(const local::RingMessage& message) {
-  return std::visit([](const auto& body) { return DiskUseOfBody(body); }, message);
+  return message.Visit([](const auto& body) { return DiskUseOfBody(body); });
 }
 
 bool MayAnswer(Instant now, const local::RingMessage& message, local::Replica& replica,
                ReadGate& gate) {
   using TokenRange = local::OpenVotes::TokenRange;
   local::OpenVotes& votes = replica.open_votes();
-  if (const auto* const read = std::get_if<local::ReadRow>(&message)) {
+  if (const auto* const read = message.If<local::ReadRow>()) {
     const Token token = read->key.token();
     const auto partition = replica.ring().PartitionOfToken(read->key.placement, token);
     return votes.Admits(gate, partition, {token, token});
   }
-  if (const auto* const range = std::get_if<local::ReadRange>(&message)) {
+  if (const auto* const range = message.If<local::ReadRange>()) {
     return votes.Admits(gate, range->partition, TokenRange::Between(range->from, range->to));
   }
   // Whoever gains a partition takes this answer as proof that it has all acknowledged writes.
-  if (const auto* const ask = std::get_if<local::RootDigestRequest>(&message)) {
+  if (const auto* const ask = message.If<local::RootDigestRequest>()) {
     const bool is_admitted = votes.Admits(gate, ask->key, TokenRange::All());
     // Only a request that has waited can pass an open vote, which is then a later one.
     MERIDIAN_CHECK(!is_admitted || gate.id() != 0 || votes.DotsOf(ask->key) == nullptr);
     return is_admitted;
   }
-  return !std::holds_alternative<local::FeedOrder>(message) ||
-         votes.AdmitsAll(gate, now - kReportPatience);
+  return !message.Is<local::FeedOrder>() || votes.AdmitsAll(gate, now - kReportPatience);
 }
 
 void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
@@ -74,17 +73,16 @@ void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
       is_mine ? replica.RehearseApply(key) : takers.hints.Rehearse(key);
     }
   };
-  std::visit(Overloaded{
-                 [&](const local::Replicate& m) { apply(m.rows); },
-                 [&](const local::Decided& m) { apply(m.rows); },
-                 [&](const local::VoteCall& m) { takers.ordering.Rehearse(m); },
-                 [&](const local::CatchUpRows& m) { apply(m.rows); },
-                 [&](const local::BarrierCall& m) { apply(m.rows); },
-                 [&](const local::KeepHint& m) { keep(m); },
-                 [&](const local::FillRows& m) { apply(m.rows); },
-                 [](const auto&) {},
-             },
-             message);
+  message.Visit(Overloaded{
+      [&](const local::Replicate& m) { apply(m.rows); },
+      [&](const local::Decided& m) { apply(m.rows); },
+      [&](const local::VoteCall& m) { takers.ordering.Rehearse(m); },
+      [&](const local::CatchUpRows& m) { apply(m.rows); },
+      [&](const local::BarrierCall& m) { apply(m.rows); },
+      [&](const local::KeepHint& m) { keep(m); },
+      [&](const local::FillRows& m) { apply(m.rows); },
+      [](const auto&) {},
+  });
 }
 
 }  // namespace meridian::node

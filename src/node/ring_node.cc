@@ -239,14 +239,14 @@ void RingNode::Decode(Moment now, Message message, local::Addressee addressee) {
     return;
   }
   const std::size_t bytes = std::exchange(message.body, {}).size();
-  if (auto* const bundle = std::get_if<local::Bundle>(&*decoded)) {
+  if (auto* const bundle = decoded->If<local::Bundle>()) {
     for (Bytes& body : bundle->bodies) {
       Decode(now, {message.from, message.to, std::move(body), message.view, message.speaks},
              bundle->addressee);
     }
     return;
   }
-  const auto* const order = std::get_if<local::FeedOrder>(&*decoded);
+  const auto* const order = decoded->If<local::FeedOrder>();
   if (order != nullptr && ordering_gateways_.insert(message.from).second) OnFirstOrder(now, *order);
   const bool is_stale = !addressee.empty() && addressee.incarnation != detector_.own().incarnation;
   if (is_stale && IsOnlyForAddressee(ring_, *decoded)) return;
@@ -328,15 +328,15 @@ void RingNode::Prefetched(Moment now, const std::vector<std::uint64_t>& ids) {
 bool RingNode::IsOfThisView(Moment now, const Message& message, local::RingMessage& decoded) {
   if (!local::NeedsOf(decoded).same_view || view_change_.Accept(now, message.from, message.view))
     return true;
-  auto* const copies = std::get_if<local::Replicate>(&decoded);
+  auto* const copies = decoded.If<local::Replicate>();
   if (copies != nullptr && view_change_.KeepsRowsOf(message.view)) {
     copies->id = 0;  // It gets no answer, and so counts for no quorum.
     copies->deadline = {};
     return true;
   }
-  if (const auto* forward = std::get_if<local::Forward>(&decoded)) {
+  if (const auto* forward = decoded.If<local::Forward>()) {
     clients_.RefuseForward(message.from, *forward);
-  } else if (const auto* group = std::get_if<local::ForwardGroup>(&decoded)) {
+  } else if (const auto* group = decoded.If<local::ForwardGroup>()) {
     clients_.RefuseForward(message.from, *group);
   }
   return false;

@@ -12,13 +12,10 @@ namespace {
 
 // Whether the message asks for a replica's part in a read or a vote, or is that part.
 bool MakesQuorum(const local::RingMessage& message) {
-  return std::holds_alternative<local::ReadRow>(message) ||
-         std::holds_alternative<local::RowRead>(message) ||
-         std::holds_alternative<local::RowDigest>(message) ||
-         std::holds_alternative<local::ReadRange>(message) ||
-         std::holds_alternative<local::RangeRead>(message) ||
-         std::holds_alternative<local::VoteCall>(message) ||
-         std::holds_alternative<local::BarrierCall>(message);
+  return message.Is<local::ReadRow>() || message.Is<local::RowRead>() ||
+         message.Is<local::RowDigest>() || message.Is<local::ReadRange>() ||
+         message.Is<local::RangeRead>() || message.Is<local::VoteCall>() ||
+         message.Is<local::BarrierCall>();
 }
 
 }  // namespace
@@ -282,8 +279,8 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
         turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
       }
     };
-    refuse(std::get_if<local::Forward>(&message));
-    refuse(std::get_if<local::ForwardGroup>(&message));
+    refuse(message.If<local::Forward>());
+    refuse(message.If<local::ForwardGroup>());
     return;
   }
   const NodeId node{from.number};
@@ -292,10 +289,9 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
   // No quorum is made with a peer that has yet to say what it remembers of this disk.
   MERIDIAN_CHECK(!MakesQuorum(message) || !begun_ || from.role != Role::kNode ||
                  !disk_check_.Awaits(node));
-  std::visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
-                        ForAudit(now, from), ForMoves(now, from), ForCollection(now, from),
-                        ForViews(now, from)},
-             message);
+  message.Visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
+                           ForAudit(now, from), ForMoves(now, from), ForCollection(now, from),
+                           ForViews(now, from)});
 }
 
 }  // namespace meridian::node

@@ -123,8 +123,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     if (!decoded) return refuse(decoded.error());
     if (!ring_.IsKnown()) return TakeBeforeView(message.from, *decoded);
     loading_.Heard(now, message.from);
-    if (std::holds_alternative<Batch>(*decoded) || std::holds_alternative<BatchPiece>(*decoded) ||
-        std::holds_alternative<RegionFillRows>(*decoded)) {
+    if (decoded->Is<Batch>() || decoded->Is<BatchPiece>() || decoded->Is<RegionFillRows>()) {
       loading_.HeardRows(now, message.from.region, message.body.size());
     }
     FromGateway(now, message.from, std::move(*decoded), began);
@@ -151,7 +150,7 @@ void GatewayNode::FollowView() {
 
 // Only what may bring the first view: to the nodes of a region that joins.
 void GatewayNode::TakeBeforeView(ProcessId from, const WanMessage& message) {
-  if (const auto* beat = std::get_if<wan::Heartbeat>(&message)) {
+  if (const auto* beat = message.If<wan::Heartbeat>()) {
     view_change_.OnHeartbeat(from, *beat);
   } else {
     view_change_.Take(message, from);
@@ -176,58 +175,56 @@ void GatewayNode::FromNode(Moment now, const Message& envelope, local::RingMessa
   heard_[node] = now.monotonic;
   copies_.OnHeard(node);
   // A node without stored state needs the revocations before a view tells it the format.
-  const auto* const request = std::get_if<local::ViewRequest>(&message);
+  const auto* const request = message.If<local::ViewRequest>();
   if (request != nullptr && request->number <= 1) admin_log_.gossip().Greet(from);
   if (view_change_.Take(message, from) || !ring_.IsKnown()) return;
   const auto ask = [&](RegionId region, const WanMessage& question) {
     AskRegion(now, region, question);
   };
-  std::visit(
-      Overloaded{
-          [&](const local::FeedRows& m) { OnFeed(m); },
-          [&](const local::SeenReport& m) {
-            clocks_.OnReport(now, from, m);
-            if (view > ring_.view()) return;  // other nodes may make the quorums by now
-            view_.OnReport(node, m, view);
-            FollowShares(now);
-          },
-          [&](const local::ReplicateAck& m) {
-            for (const std::uint64_t id : m.ids) writer_.OnAck(node, id);
-          },
-          [&](const local::LogRows& m) {
-            dangling_ += m.dangling;
-            for (auto& [id, remote] : remotes_) remote.OnLogRows(m);
-          },
-          [&](const local::Trimmed& m) {
-            for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
-          },
-          [&](const local::CutQuestion& m) { cuts_.OnQuestion(from, m, ask); },
-          [&](const local::ClearedNodes& m) { view_.possible_holders().Merge(m); },
-          [&](const local::LineCall& m) { ask(m.to.region, RegionLineCall{m}); },
-          [&](local::FillElsewhere& m) {
-            ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
-          },
-          [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m.id, QuestionOf(m)); },
-          [&](local::MajorityRequest& m) {
-            if (view <= ring_.view()) OnHeldRequest(now, from, m.id, {m.key, std::move(m.dots)});
-          },
-          [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m, false); },
-          [&](const local::ReadCompleteElsewhere& m) { OnReadElsewhere(now, from, m, true); },
-          [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
-          [&](const local::LastWords& m) { OnLastWords(m); },
-          [&](const local::LiveGossip& m) {
-            if (!m.entries.empty()) ailments_[node] = {now.monotonic, m.entries.front().health};
-          },
-          [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, envelope, m); },
-          [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
-          [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
-          [&](const local::HandedOver& m) { OnHandedOver(now, m); },
-          homes_.Outbound(now),
-          // All primaries are asked anyway.
-          [&](const local::ReadRefused&) {},
-          [&](const auto&) { ++corrupt_messages_; },
+  message.Visit(Overloaded{
+      [&](const local::FeedRows& m) { OnFeed(m); },
+      [&](const local::SeenReport& m) {
+        clocks_.OnReport(now, from, m);
+        if (view > ring_.view()) return;  // other nodes may make the quorums by now
+        view_.OnReport(node, m, view);
+        FollowShares(now);
       },
-      message);
+      [&](const local::ReplicateAck& m) {
+        for (const std::uint64_t id : m.ids) writer_.OnAck(node, id);
+      },
+      [&](const local::LogRows& m) {
+        dangling_ += m.dangling;
+        for (auto& [id, remote] : remotes_) remote.OnLogRows(m);
+      },
+      [&](const local::Trimmed& m) {
+        for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
+      },
+      [&](const local::CutQuestion& m) { cuts_.OnQuestion(from, m, ask); },
+      [&](const local::ClearedNodes& m) { view_.possible_holders().Merge(m); },
+      [&](const local::LineCall& m) { ask(m.to.region, RegionLineCall{m}); },
+      [&](local::FillElsewhere& m) {
+        ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
+      },
+      [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m.id, QuestionOf(m)); },
+      [&](local::MajorityRequest& m) {
+        if (view <= ring_.view()) OnHeldRequest(now, from, m.id, {m.key, std::move(m.dots)});
+      },
+      [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m, false); },
+      [&](const local::ReadCompleteElsewhere& m) { OnReadElsewhere(now, from, m, true); },
+      [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
+      [&](const local::LastWords& m) { OnLastWords(m); },
+      [&](const local::LiveGossip& m) {
+        if (!m.entries.empty()) ailments_[node] = {now.monotonic, m.entries.front().health};
+      },
+      [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, envelope, m); },
+      [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
+      [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
+      [&](const local::HandedOver& m) { OnHandedOver(now, m); },
+      homes_.Outbound(now),
+      // All primaries are asked anyway.
+      [&](const local::ReadRefused&) {},
+      [&](const auto&) { ++corrupt_messages_; },
+  });
 }
 
 // A removed region is asked only while it is being rescued.
@@ -300,51 +297,50 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
   RemoteRegion& remote = at->second;
   remote.OnHeard(now, from);
   if (view_change_.Take(message, from)) return;
-  if (!std::holds_alternative<Batch>(message)) held_questions_.MarkChanged();
-  std::visit(Overloaded{
-                 [&](Batch& m) {
-                   writer_.Write(now, {from, m.boot_id, m.number}, std::move(m.rows));
-                 },
-                 [&](const BatchAck& m) { remote.OnAck(now, m); },
-                 [&](const HeldDotsRequest& m) {
-                   if (view_.ready() && !IsChoosingSource()) remote.SendHeldDots({m.origin}, from);
-                 },
-                 [&](const HeldDots& m) {
-                   if (view_.ready()) remote.OnHeldDots(m);
-                 },
-                 [&](const wan::Heartbeat& m) {
-                   view_change_.OnHeartbeat(from, m);
-                   remote.OnHeartbeat(now, from, m);
-                   clocks_.OnHeartbeat(now, from, m);
-                 },
-                 [&](const RowRequest& m) { OnRowRequest(now, from, m, false); },
-                 [&](const CompleteRowRequest& m) { OnRowRequest(now, from, m, true); },
-                 [&](const RegionReport& m) { OnReport(now, from.region, m); },
-                 [&](const LinkState&) {},  // Unwrap has taken these three.
-                 [&](const Fragment&) {},
-                 [&](const Relayed&) {},
-                 [&](RowAnswer& m) { OnRowAnswer(from.region, std::move(m)); },
-                 [&](const BatchPiece& m) { OnPiece(now, from, m); },
-                 [&](const PiecesWanted& m) { remote.OnPiecesWanted(m); },
-                 [&](const Credit& m) { remote.OnCredit(from, m); },
-                 [&](const RootsRequest& m) { audit_peer_.OnRoots(now, from, m); },
-                 [&](const SumsRequest& m) { audit_peer_.OnSums(now, from, m); },
-                 [&](CopiesRequest& m) { audit_peer_.OnCopies(now, from, std::move(m)); },
-                 [&](const RootsAnswer&) { audit_.OnAnswer(now, from.region, message); },
-                 [&](const SumsAnswer&) { audit_.OnAnswer(now, from.region, message); },
-                 [&](const CopiesAnswer&) { audit_.OnAnswer(now, from.region, message); },
-                 [&](const LayoutRequest&) {},
-                 [&](const LayoutAnswer&) {},
-                 [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
-                 [&](const HoldingsAnswer& m) { OnHoldings(now, from, m, began); },
-                 [&](const AcknowledgedRequest& m) { acknowledged_.OnRequest(now, from, m); },
-                 [&](const AcknowledgedAnswer& m) { loading_.OnAnswer(now, from.region, m); },
-                 [&](const RescueNotice&) {},  // it has not been removed, as this region knows
-                 [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
-                 [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
-                 ForNodes(now, from.region),
-             },
-             message);
+  if (!message.Is<Batch>()) held_questions_.MarkChanged();
+  message.Visit(Overloaded{
+      [&](Batch& m) {
+        writer_.Write(now, {from, m.boot_id, m.number}, std::move(m.rows));
+      },
+      [&](const BatchAck& m) { remote.OnAck(now, m); },
+      [&](const HeldDotsRequest& m) {
+        if (view_.ready() && !IsChoosingSource()) remote.SendHeldDots({m.origin}, from);
+      },
+      [&](const HeldDots& m) {
+        if (view_.ready()) remote.OnHeldDots(m);
+      },
+      [&](const wan::Heartbeat& m) {
+        view_change_.OnHeartbeat(from, m);
+        remote.OnHeartbeat(now, from, m);
+        clocks_.OnHeartbeat(now, from, m);
+      },
+      [&](const RowRequest& m) { OnRowRequest(now, from, m, false); },
+      [&](const CompleteRowRequest& m) { OnRowRequest(now, from, m, true); },
+      [&](const RegionReport& m) { OnReport(now, from.region, m); },
+      [&](const LinkState&) {},  // Unwrap has taken these three.
+      [&](const Fragment&) {},
+      [&](const Relayed&) {},
+      [&](RowAnswer& m) { OnRowAnswer(from.region, std::move(m)); },
+      [&](const BatchPiece& m) { OnPiece(now, from, m); },
+      [&](const PiecesWanted& m) { remote.OnPiecesWanted(m); },
+      [&](const Credit& m) { remote.OnCredit(from, m); },
+      [&](const RootsRequest& m) { audit_peer_.OnRoots(now, from, m); },
+      [&](const SumsRequest& m) { audit_peer_.OnSums(now, from, m); },
+      [&](CopiesRequest& m) { audit_peer_.OnCopies(now, from, std::move(m)); },
+      [&](const RootsAnswer&) { audit_.OnAnswer(now, from.region, message); },
+      [&](const SumsAnswer&) { audit_.OnAnswer(now, from.region, message); },
+      [&](const CopiesAnswer&) { audit_.OnAnswer(now, from.region, message); },
+      [&](const LayoutRequest&) {},
+      [&](const LayoutAnswer&) {},
+      [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
+      [&](const HoldingsAnswer& m) { OnHoldings(now, from, m, began); },
+      [&](const AcknowledgedRequest& m) { acknowledged_.OnRequest(now, from, m); },
+      [&](const AcknowledgedAnswer& m) { loading_.OnAnswer(now, from.region, m); },
+      [&](const RescueNotice&) {},  // it has not been removed, as this region knows
+      [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
+      [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
+      ForNodes(now, from.region),
+  });
 }
 
 void GatewayNode::OnReport(Moment now, RegionId from, const RegionReport& report) {
@@ -383,24 +379,24 @@ void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {
 // It is told that it was removed, and nothing is taken from it unless it is being rescued.
 void GatewayNode::FromRemovedRegion(Moment now, ProcessId from, WanMessage message) {
   MERIDIAN_CHECK(!remotes_.contains(from.region));  // No rows are shipped to it.
-  if (std::holds_alternative<wan::Heartbeat>(message)) return view_change_.OnRemoved(from);
-  if (std::holds_alternative<RescueNotice>(message)) {
+  if (message.Is<wan::Heartbeat>()) return view_change_.OnRemoved(from);
+  if (message.Is<RescueNotice>()) {
     rescues_[from.region] = {from, now.monotonic + kRescueLife};
     return;
   }
   const auto rescued = rescues_.find(from.region);
   if (rescued == rescues_.end() || now.monotonic >= rescued->second.until || !view_.ready()) return;
-  if (auto* batch = std::get_if<Batch>(&message)) {
+  if (auto* batch = message.If<Batch>()) {
     writer_.Write(now, {from, batch->boot_id, batch->number}, std::move(batch->rows));
-  } else if (const auto* piece = std::get_if<BatchPiece>(&message)) {
+  } else if (const auto* piece = message.If<BatchPiece>()) {
     OnPiece(now, from, *piece);
-  } else if (const auto* trimmed = std::get_if<RegionTrimmed>(&message)) {
+  } else if (const auto* trimmed = message.If<RegionTrimmed>()) {
     cuts_.OnRegionTrimmed(from.region, *trimmed);
-  } else if (auto* page = std::get_if<RegionFillRows>(&message)) {
+  } else if (auto* page = message.If<RegionFillRows>()) {
     cuts_.OnRegionFill(from.region, std::move(*page));
-  } else if (std::holds_alternative<HoldingsRequest>(message)) {
+  } else if (message.Is<HoldingsRequest>()) {
     turn_.Send(from, Pack(life_.Holdings(from.region)));
-  } else if (std::holds_alternative<HeldDotsRequest>(message)) {
+  } else if (message.Is<HeldDotsRequest>()) {
     HeldDots held{{}, life_.Holdings(from.region).partitions};
     for (const topology::Region& region : ring_.topology().regions)
       held.origins.push_back(region.id);

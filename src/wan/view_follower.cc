@@ -38,15 +38,15 @@ void ViewFollower::CompareFile(bool nodes_had_time) {
 }
 
 bool ViewFollower::Take(const local::RingMessage& message, ProcessId from) {
-  if (const auto* told = std::get_if<local::ViewTold>(&message)) {
+  if (const auto* told = message.If<local::ViewTold>()) {
     Adopt(told->view);
     return true;
   }
-  if (const auto* ask = std::get_if<local::ViewRequest>(&message)) {
+  if (const auto* ask = message.If<local::ViewRequest>()) {
     if (view_ && ask->number < view_->number) turn_.Send(from, Pack(local::ViewTold{*view_}));
     return true;
   }
-  const auto* notice = std::get_if<local::ViewNotice>(&message);
+  const auto* notice = message.If<local::ViewNotice>();
   if (notice == nullptr) return false;
   // Also when it is the first that a node tells: the layout is not in the notice.
   if (notice->number > ring_.view()) turn_.Send(from, Pack(local::ViewRequest{ring_.view()}));
@@ -54,12 +54,12 @@ bool ViewFollower::Take(const local::RingMessage& message, ProcessId from) {
 }
 
 bool ViewFollower::Take(const WanMessage& message, ProcessId from) {
-  if (const auto* ask = std::get_if<LayoutRequest>(&message)) {
+  if (const auto* ask = message.If<LayoutRequest>()) {
     const bool is_newer = view_ && view_->layout.epoch().value > ask->epoch;
     if (is_newer) turn_.Send(from, Pack(LayoutAnswer{Encode(view_->layout)}));
     return true;
   }
-  const auto* answer = std::get_if<LayoutAnswer>(&message);
+  const auto* answer = message.If<LayoutAnswer>();
   if (answer == nullptr) return false;
   auto layout = Decode<topology::Layout>(answer->layout);
   if (!layout || layout->epoch().value <= KnownEpoch()) return true;

@@ -26,19 +26,17 @@ struct AuditedNode {
     audit.Start(At(0));
   }
   void Receive(Moment now, NodeId from, RingMessage message) {
-    std::visit(
-        [&](auto& body) {
-          using T = std::decay_t<decltype(body)>;
-          if constexpr (std::is_same_v<T, AuditRoots>) audit.OnRoots(now, from, body);
-          if constexpr (std::is_same_v<T, AuditBranches>) audit.OnBranches(now, from, body);
-          if constexpr (std::is_same_v<T, AuditLeaves>) audit.peer().OnLeaves(from, body);
-          if constexpr (std::is_same_v<T, AuditDiffering>) audit.OnDiffering(now, from, body);
-          if constexpr (std::is_same_v<T, AuditList>) audit.peer().OnList(from, body);
-          if constexpr (std::is_same_v<T, AuditRows>) audit.OnRows(now, from, std::move(body));
-          if constexpr (std::is_same_v<T, AuditMend>) audit.peer().OnMend(body);
-          if constexpr (std::is_same_v<T, AuditRestore>) audit.peer().OnRestore(from, body);
-        },
-        message);
+    message.Visit([&](auto& body) {
+      using T = std::decay_t<decltype(body)>;
+      if constexpr (std::is_same_v<T, AuditRoots>) audit.OnRoots(now, from, body);
+      if constexpr (std::is_same_v<T, AuditBranches>) audit.OnBranches(now, from, body);
+      if constexpr (std::is_same_v<T, AuditLeaves>) audit.peer().OnLeaves(from, body);
+      if constexpr (std::is_same_v<T, AuditDiffering>) audit.OnDiffering(now, from, body);
+      if constexpr (std::is_same_v<T, AuditList>) audit.peer().OnList(from, body);
+      if constexpr (std::is_same_v<T, AuditRows>) audit.OnRows(now, from, std::move(body));
+      if constexpr (std::is_same_v<T, AuditMend>) audit.peer().OnMend(body);
+      if constexpr (std::is_same_v<T, AuditRestore>) audit.peer().OnRestore(from, body);
+    });
   }
 
   LocalNode local;

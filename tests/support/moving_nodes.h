@@ -81,19 +81,19 @@ struct MovingNodes {
     if (!to.up) return;
     const NodeId from{letter.from.number};
     auto message = *UnpackRingMessage(letter.body);
-    if (auto* ask = std::get_if<FillRequest>(&message)) {
+    if (auto* ask = message.If<FillRequest>()) {
       to.source.OnAsk(letter.from, *ask, !to.node.replica.log().IsIncomplete(ask->key));
       to.source.Tick(now);
     }
-    if (auto* rows = std::get_if<FillRows>(&message)) {
+    if (auto* rows = message.If<FillRows>()) {
       if (rows->id == 0) to.receiver.OnHandedOn(now, *rows);
       to.pages.OnRows(now, letter.from, letter.from, *rows);
     }
-    if (auto* ask = std::get_if<RootDigestRequest>(&message))
+    if (auto* ask = message.If<RootDigestRequest>())
       to.filling.OnRootDigestRequest(from, *ask, true);
-    if (auto* sum = std::get_if<RootDigest>(&message)) to.filling.OnRootDigest(now, *sum);
-    if (auto* ask = std::get_if<HandOn>(&message)) to.partition_handoff.OnHandOn(from, *ask);
-    if (auto* held = std::get_if<HeldHere>(&message)) to.partition_handoff.OnHeldHere(from, *held);
+    if (auto* sum = message.If<RootDigest>()) to.filling.OnRootDigest(now, *sum);
+    if (auto* ask = message.If<HandOn>()) to.partition_handoff.OnHandOn(from, *ask);
+    if (auto* held = message.If<HeldHere>()) to.partition_handoff.OnHeldHere(from, *held);
     Settle(letter.to.number);
   }
   void Run() {

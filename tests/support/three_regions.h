@@ -103,10 +103,10 @@ std::vector<std::pair<ProcessId, T>> Sent(const Output& output) {
   std::vector<std::pair<ProcessId, T>> found;
   const auto take = [&](const auto& unpacked, ProcessId to) {
     if (!unpacked) return;
-    if (const T* message = std::get_if<T>(&*unpacked)) found.emplace_back(to, *message);
+    if (const T* message = unpacked->template If<T>()) found.emplace_back(to, *message);
   };
   for (const Outgoing& outgoing : output.messages) {
-    if constexpr (requires { local::RingMessage(std::declval<T>()); }) {
+    if constexpr (ListedIn<T, local::RingMessage>) {
       take(local::UnpackRingMessage(outgoing.message.body), outgoing.message.to);
     } else {
       take(wan::UnpackWanMessage(outgoing.message.body), outgoing.message.to);

@@ -95,15 +95,15 @@ struct ViewChangeRing {
     if (found == members.end() || !found->second.up) return;
     local::ViewChange& to = *found->second.view_change;
     auto message = *local::UnpackRingMessage(letter.body);
-    if (auto* call = std::get_if<local::PaxosCall>(&message)) {
+    if (auto* call = message.If<local::PaxosCall>()) {
       to.OnCall(now, {letter.from.number}, *call);
-    } else if (auto* notice = std::get_if<local::ViewNotice>(&message)) {
+    } else if (auto* notice = message.If<local::ViewNotice>()) {
       to.OnNotice(now, letter.from, *notice);
-    } else if (auto* ask = std::get_if<local::ViewRequest>(&message)) {
+    } else if (auto* ask = message.If<local::ViewRequest>()) {
       to.OnAsk(now, letter.from, *ask);
-    } else if (auto* told = std::get_if<local::ViewTold>(&message)) {
+    } else if (auto* told = message.If<local::ViewTold>()) {
       to.OnTold(now, *told);
-    } else if (auto* layout = std::get_if<local::LayoutTold>(&message)) {
+    } else if (auto* layout = message.If<local::LayoutTold>()) {
       to.OnLayout(now, *layout);
     }
     Settle(letter.to.number);

@@ -17,7 +17,6 @@
 #pragma once
 
 #include <cstdint>
-#include <variant>
 
 #include "base/ids.h"
 #include "base/tagged.h"
@@ -46,7 +45,7 @@ constexpr std::uint64_t FirstIdOf(Actor actor) {
 }
 
 // All messages inside a region, by topic. This declares them; their files say what they are.
-using RingMessage = std::variant<
+using RingMessage = TaggedUnion<
     // replica_messages.h
     struct Replicate, struct ReplicateAck, struct ReadRow, struct RowRead, struct RowDigest,
     struct ReadRefused, struct ReadRange, struct RangeRead,

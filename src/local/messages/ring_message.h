@@ -3,7 +3,7 @@
 //
 //     Result<RingMessage> message = UnpackRingMessage(body);
 //     if (NeedsOf(*message).room && !has_room) return;
-//     std::visit(Overloaded{[&](const Ping& ping) { ... }, ...}, *message);
+//     message->Visit(Overloaded{[&](const Ping& ping) { ... }, ...});
 
 #pragma once
 

@@ -44,20 +44,18 @@ void DotChecker::SeeAll(const std::vector<crdt::RowUpdate>& rows, ProcessId wher
 
 void DotChecker::OnSent(const Message& message) {
   if (auto ring = local::UnpackRingMessage(message.body)) {
-    std::visit(
-        [&](const auto& body) {
-          if constexpr (requires { SeeAll(body.rows, message.from); }) {
-            SeeAll(body.rows, message.from);
-          }
-        },
-        *ring);
-    if (const auto* restore = std::get_if<local::AuditRestore>(&*ring)) {
+    ring->Visit([&](const auto& body) {
+      if constexpr (requires { SeeAll(body.rows, message.from); }) {
+        SeeAll(body.rows, message.from);
+      }
+    });
+    if (const auto* restore = ring->If<local::AuditRestore>()) {
       for (const local::Restored& one : restore->rows) {
         See(one.update.key, one.update.row, message.from);
       }
     }
   } else if (auto wan = wan::UnpackWanMessage(message.body)) {
-    if (const auto* batch = std::get_if<wan::Batch>(&*wan)) SeeAll(batch->rows, message.from);
+    if (const auto* batch = wan->If<wan::Batch>()) SeeAll(batch->rows, message.from);
   } else {
     violations_.Add("a message of " + ToString(message.from) + " to " + ToString(message.to) +
                     " cannot be decoded");

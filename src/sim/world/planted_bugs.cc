@@ -80,7 +80,7 @@ Bytes SeeTheFuture(const Bytes& body) {
 
 Bytes AckAll(const Bytes& body) {
   Result<wan::WanMessage> message = wan::UnpackWanMessage(body);
-  auto* const ack = message ? std::get_if<wan::BatchAck>(&*message) : nullptr;
+  auto* const ack = message ? message->If<wan::BatchAck>() : nullptr;
   if (ack == nullptr || ack->parts.empty()) return body;
   for (const wan::BatchPart& part : ack->parts) ack->numbers.push_back(part.number);
   ack->parts.clear();

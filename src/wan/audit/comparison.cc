@@ -29,20 +29,16 @@ void InGroups(const std::vector<T>& all, std::size_t size, Function each) {
 }
 
 std::uint64_t IdOf(const WanMessage& message) {
-  return std::visit(
-      [](const auto& one) -> std::uint64_t {
-        if constexpr (requires { one.id; }) return one.id;
-        return 0;
-      },
-      message);
+  return message.Visit([](const auto& one) -> std::uint64_t {
+    if constexpr (requires { one.id; }) return one.id;
+    return 0;
+  });
 }
 
 void SetId(WanMessage& message, std::uint64_t id) {
-  std::visit(
-      [&](auto& one) {
-        if constexpr (requires { one.id; }) one.id = id;
-      },
-      message);
+  message.Visit([&](auto& one) {
+    if constexpr (requires { one.id; }) one.id = id;
+  });
 }
 
 // Each with the node that has it right.
@@ -142,7 +138,7 @@ void Comparison::OnAnswer(Moment now, WanMessage& answer) {
 
 void Comparison::GiveUp(std::map<std::uint64_t, Question>::iterator question) {
   if (question->second.tries != 0) --under_way_;
-  const auto* const copies = std::get_if<CopiesRequest>(&question->second.message);
+  const auto* const copies = question->second.message.If<CopiesRequest>();
   if (copies != nullptr && !copies->pages.empty()) --listings_;
   std::erase(waiting_, question->first);
   questions_.erase(question);
@@ -215,7 +211,7 @@ void Comparison::CompareRoots(Moment now, const std::vector<local::PartitionRoot
   const RootsRequest ask{0,   order_.placement, order_.share, order_.shares, DigestOfRoots(mine),
                          ttl_};
   Ask(now, {0, 1}, ask, [this, mine](Moment later, WanMessage& message) {
-    const auto& answer = std::get<RootsAnswer>(message);
+    const auto& answer = message.As<RootsAnswer>();
     if (ttl_.IsOn() && !answer.ttl.IsOn()) return ReadRoots(later, {});
     figures_.ttl_values = ttl_.IsOn();
     if (answer.equal) {
@@ -252,7 +248,7 @@ void Comparison::CompareBranches(Moment now, const std::vector<crdt::PartitionKe
                      CheckScope(mine.ttl);
                      Ask(later, path, SumsRequest{0, mine.branches, {}, ttl_},
                          [=, this](Moment then, WanMessage& answer) {
-                           CompareLeaves(then, std::get<SumsAnswer>(answer), count, path);
+                           CompareLeaves(then, answer.As<SumsAnswer>(), count, path);
                          });
                    }));
 }
@@ -303,9 +299,9 @@ void Comparison::CompareAgain(Moment now, const Leaves& leaves, Path path) {
                      CheckScope(mine.ttl);
                      const SumsRequest ask{0, {}, mine.sums, stored};
                      Ask(later, path, ask, [=, this](Moment then, WanMessage& answer) {
-                       CheckScope(std::get<SumsAnswer>(answer).ttl);
+                       CheckScope(answer.As<SumsAnswer>().ttl);
                        Pages pages;
-                       for (const local::LeafName& leaf : std::get<SumsAnswer>(answer).leaves) {
+                       for (const local::LeafName& leaf : answer.As<SumsAnswer>().leaves) {
                          pages.push_back({leaf, {}});
                        }
                        figures_.leaves_done +=
@@ -358,7 +354,7 @@ void Comparison::CompareRows(Moment now, const Pages& pages, const NodeAnswers& 
   }
   Ask(now, path, std::move(ask), [=, this](Moment later, WanMessage& answer) {
     --listings_;
-    JudgePages(later, mine, answers, std::get<CopiesAnswer>(answer), path.Next());
+    JudgePages(later, mine, answers, answer.As<CopiesAnswer>(), path.Next());
     ListNext(later);
   });
 }
@@ -475,7 +471,7 @@ void Comparison::MendThere(Moment now, const Mends& mends, Path path) {
     CopiesRequest ask;
     ask.mends = std::move(rows);
     Ask(later, path, std::move(ask), [this](Moment, WanMessage& answer) {
-      const auto& mended = std::get<CopiesAnswer>(answer).mended;
+      const auto& mended = answer.As<CopiesAnswer>().mended;
       MarkMended(order_.with, {mended.begin(), mended.end()});
     });
   };
@@ -513,7 +509,7 @@ void Comparison::MendHere(Moment now, const Mends& mends, Path path) {
     CopiesRequest ask;
     ask.wanted = {wanted};
     Ask(now, path, std::move(ask), [=, this](Moment later, WanMessage& answer) {
-      const auto& rows = std::get<CopiesAnswer>(answer).rows;
+      const auto& rows = answer.As<CopiesAnswer>().rows;
       std::map<Bytes, const crdt::RowUpdate*> by_key;
       for (const crdt::RowUpdate& row : rows) by_key[crdt::StorageKey(row.key)] = &row;
       std::vector<local::Restored> restored;

@@ -48,7 +48,7 @@ template struct TaggedCodec<wan::RegionResendRequest>;
 namespace wan {
 
 Bytes Pack(const WanMessage& message) {
-  return std::visit([](const auto& one) { return Pack(one); }, message);
+  return message.Visit([](const auto& one) { return Pack(one); });
 }
 
 Result<WanMessage> UnpackWanMessage(ByteView body) {

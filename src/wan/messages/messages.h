@@ -486,15 +486,15 @@ struct Fragment {
 };
 
 using WanMessage =
-    std::variant<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest, RowAnswer,
-                 LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
-                 RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
-                 HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
-                 RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
-                 LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
-                 AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
-                 RegionKeyMoveCall, RegionKeyMoveReport, RegionPublication, RegionHomeLog,
-                 RegionKeysUsed, RegionSubscriberCounts, RegionResendRequest>;
+    TaggedUnion<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest, RowAnswer,
+                LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
+                RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
+                HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
+                RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
+                LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
+                AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
+                RegionKeyMoveCall, RegionKeyMoveReport, RegionPublication, RegionHomeLog,
+                RegionKeysUsed, RegionSubscriberCounts, RegionResendRequest>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -41,8 +41,8 @@ PieceGatherer::Outcome PieceGatherer::Take(Instant now, ProcessId from, const Ba
   Result<WanMessage> whole = UnpackWanMessage(batch.packed);
   bytes_ -= batch.size;
   batches_.erase(at);
-  if (!whole || !std::holds_alternative<Batch>(*whole)) return {};
-  return std::get<Batch>(std::move(*whole));
+  if (!whole || !whole->Is<Batch>()) return {};
+  return std::move(whole->As<Batch>());
 }
 
 void PieceGatherer::Tick(Instant now) {

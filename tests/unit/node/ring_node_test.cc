@@ -157,7 +157,7 @@ TEST_F(RingNodeTest, HasStartedOnceItsIncarnationIsDurable) {
       << "its peers have not judged its disk";
   for (const Outgoing& sent : output.messages) {
     const auto message = local::UnpackRingMessage(sent.message.body);
-    const auto* ask = std::get_if<local::DiskRequest>(&*message);
+    const auto* ask = message->If<local::DiskRequest>();
     if (ask == nullptr) continue;
     const local::DiskKnown new_ring{ask->nonce, 0, 0, true};
     starting.Receive(At(0s), {sent.message.to, Node(2), local::Pack(new_ring)});
@@ -166,7 +166,7 @@ TEST_F(RingNodeTest, HasStartedOnceItsIncarnationIsDurable) {
       << "its peers have not told their clocks";
   for (const Outgoing& sent : output.messages) {
     const auto message = local::UnpackRingMessage(sent.message.body);
-    const auto* ask = std::get_if<local::LoadingQuestion>(&*message);
+    const auto* ask = message->If<local::LoadingQuestion>();
     if (ask == nullptr) continue;
     const local::LoadingAnswer answer{ask->nonce, false, EpochMilliseconds(At(0s).wall)};
     starting.Receive(At(0s), {sent.message.to, Node(2), local::Pack(answer)});

@@ -28,7 +28,7 @@ class ViewFollowerTest : public ::testing::Test {
     std::vector<T> sent;
     for (const Outgoing& outgoing : turn.Take().messages) {
       auto message = UnpackWanMessage(outgoing.message.body);
-      if (message && std::holds_alternative<T>(*message)) sent.push_back(std::get<T>(*message));
+      if (message && message->template Is<T>()) sent.push_back(message->template As<T>());
     }
     return sent;
   }

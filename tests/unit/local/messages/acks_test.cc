@@ -26,8 +26,8 @@ class AcksTest : public testing::Test {
     for (const Outgoing& outgoing : turn_.Take().messages) {
       const Message& message = outgoing.message;
       const Result<RingMessage> decoded = UnpackRingMessage(message.body);
-      EXPECT_TRUE(decoded && std::holds_alternative<ReplicateAck>(*decoded));
-      all.push_back({message.to, outgoing.after, std::get<ReplicateAck>(*decoded).ids});
+      EXPECT_TRUE(decoded && decoded->Is<ReplicateAck>());
+      all.push_back({message.to, outgoing.after, decoded->As<ReplicateAck>().ids});
     }
     return all;
   }

@@ -324,10 +324,10 @@ TEST(MessagesTest, EveryMessageComesBackWhole) {
     ASSERT_TRUE(back) << name << ": " << back.error().message;
     EXPECT_EQ(back->index(), message.index()) << name;
     EXPECT_EQ(Pack(*back), body) << name;
-    std::visit([&](const auto& alone) { EXPECT_EQ(Pack(alone), body) << name; }, message);
+    message.Visit([&](const auto& alone) { EXPECT_EQ(Pack(alone), body) << name; });
     met.insert(message.index());
   }
-  EXPECT_EQ(met.size(), std::variant_size_v<RingMessage>);
+  EXPECT_EQ(met.size(), RingMessage::kAlternatives);
 }
 
 TEST(MessagesTest, AreAsTheyEverWere) {
@@ -340,7 +340,7 @@ TEST(MessagesTest, AreAsTheyEverWere) {
 }
 
 TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
-  ViewTold told = std::get<ViewTold>(Examples().at("view_told"));
+  ViewTold told = Examples().at("view_told").As<ViewTold>();
   told.view.format = 3;
   told.view.left_out = {{2}};
   told.view.lists_since = 3;
@@ -361,11 +361,11 @@ TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
 }
 
 TEST(MessagesTest, RangesOfFormat3MayEndWithASummary) {
-  ReadRange asked = std::get<ReadRange>(Examples().at("read_range"));
+  ReadRange asked = Examples().at("read_range").As<ReadRange>();
   asked.wish = {SummaryWish::Kind::kAlways};
   EXPECT_EQ(Pack(asked), Golden().at("read_range") + '\x03');
   EXPECT_EQ(UnpackIf<ReadRange>(Pack(asked)).value().wish.kind, asked.wish.kind);
-  RangeRead told = std::get<RangeRead>(Examples().at("range_read"));
+  RangeRead told = Examples().at("range_read").As<RangeRead>();
   told.summary = {"k", {0x0101010101010101}, {true, {2}, {3}, {4}, 5, true, {6}}, 7};
   const Bytes summary = "\x01k" + Bytes(8, '\x01') + "\x01\x02\x03\x04\x05\x01\x06";
   EXPECT_EQ(Pack(told), Golden().at("range_read") + summary + Encode(told.summary.count));
@@ -435,13 +435,13 @@ TEST(MessagesTest, LivesThatLeaveNoNumbersAboveThemAreCorrupt) {
 
 // Without the last field that a format has added, a message is a whole one of the format before.
 std::size_t SizeInEarlierFormat(RingMessage message) {
-  if (auto* const forward = std::get_if<Forward>(&message)) forward->for_sequencer = {};
-  if (auto* const answer = std::get_if<Forwarded>(&message)) answer->needs = {};
-  if (auto* const call = std::get_if<VoteCall>(&message)) call->vote.chain = {};
-  if (auto* const call = std::get_if<BarrierCall>(&message)) call->scope = {};
-  if (auto* const bundle = std::get_if<Bundle>(&message)) bundle->addressee = {};
-  if (auto* const answer = std::get_if<HomeAnswer>(&message)) answer->hold = {};
-  if (auto* const marks = std::get_if<RegionMarks>(&message)) marks->reached = {};
+  if (auto* const forward = message.If<Forward>()) forward->for_sequencer = {};
+  if (auto* const answer = message.If<Forwarded>()) answer->needs = {};
+  if (auto* const call = message.If<VoteCall>()) call->vote.chain = {};
+  if (auto* const call = message.If<BarrierCall>()) call->scope = {};
+  if (auto* const bundle = message.If<Bundle>()) bundle->addressee = {};
+  if (auto* const answer = message.If<HomeAnswer>()) answer->hold = {};
+  if (auto* const marks = message.If<RegionMarks>()) marks->reached = {};
   return Pack(message).size();
 }
 

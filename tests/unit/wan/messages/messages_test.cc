@@ -65,7 +65,7 @@ TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
     EXPECT_EQ(Pack(*back), body);
   }
   const Result<WanMessage> batch = UnpackWanMessage(Pack(messages.at("batch")));
-  EXPECT_EQ(std::get<Batch>(*batch).rows, std::get<Batch>(messages.at("batch")).rows);
+  EXPECT_EQ(batch->As<Batch>().rows, messages.at("batch").As<Batch>().rows);
 }
 
 TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {

@@ -35,7 +35,7 @@ class OutboxTest : public ::testing::Test {
   std::optional<Batch> Next(Duration at, std::size_t room = SIZE_MAX) {
     auto parcel = outbox.Next(Time(at), room);
     if (!parcel) return std::nullopt;
-    return std::get<Batch>(std::move(parcel->message));
+    return std::move(parcel->message.As<Batch>());
   }
   // All that is due then.
   std::vector<Batch> Drain(Duration at) {
@@ -396,7 +396,7 @@ class OutboxPiecesTest : public OutboxClassesTest {
   std::vector<BatchPiece> Pieces(Duration at, std::size_t room = SIZE_MAX) {
     std::vector<BatchPiece> pieces;
     while (auto parcel = outbox.Next(Time(at), room)) {
-      pieces.push_back(std::get<BatchPiece>(parcel->message));
+      pieces.push_back(parcel->message.As<BatchPiece>());
     }
     return pieces;
   }
@@ -414,7 +414,7 @@ TEST_F(OutboxPiecesTest, ALargeRowTravelsInPiecesThatMakeItsBatch) {
   }
   const auto whole = UnpackWanMessage(packed);
   ASSERT_TRUE(whole);
-  EXPECT_EQ(std::get<Batch>(*whole).rows.at(0).key.key, "1");
+  EXPECT_EQ(whole->As<Batch>().rows.at(0).key.key, "1");
   outbox.OnAck(Time(1s), {kLife, {pieces[0].number}, {}});
   EXPECT_TRUE(outbox.Holds(kPartition, {kA, 1}));
   EXPECT_TRUE(outbox.idle());
@@ -422,7 +422,7 @@ TEST_F(OutboxPiecesTest, ALargeRowTravelsInPiecesThatMakeItsBatch) {
 
 TEST_F(OutboxPiecesTest, SmallRowsPassBetweenThePieces) {
   Offer(1, Priority::kLive, kBytes);
-  ASSERT_TRUE(std::holds_alternative<BatchPiece>(outbox.Next(Time(0ms))->message));
+  ASSERT_TRUE(outbox.Next(Time(0ms))->message.Is<BatchPiece>());
   Offer(2, Priority::kLive);
   EXPECT_EQ(FirstKey(Next(1ms)), "2");
   EXPECT_EQ(Pieces(1ms).size(), 3U);
@@ -455,11 +455,11 @@ TEST_F(OutboxTest, APageWaitsOnceAndLetsLiveRowsPassBetweenItsFragments) {
   outbox.OfferPage(page, Priority::kCatchUp);
   outbox.OfferPage(page, Priority::kCatchUp);
   EXPECT_EQ(outbox.waiting_bytes(Priority::kCatchUp), 40'000U);
-  Bytes joined = std::get<Fragment>(outbox.Next(Time(1s), 1).value().message).bytes;
+  Bytes joined = outbox.Next(Time(1s), 1).value().message.As<Fragment>().bytes;
   Offer(1);
   EXPECT_EQ(Next(1s).value().rows.size(), 1U);
   while (const auto parcel = outbox.Next(Time(1s), 1))
-    joined += std::get<Fragment>(parcel->message).bytes;
+    joined += parcel->message.As<Fragment>().bytes;
   EXPECT_EQ(joined, Pack(page));
 }
 
