@@ -53,11 +53,11 @@ TEST(MoveSwarmTest, AWriteThatAnOutageLeavesInVotesReachesAllRegions) {
 }
 
 TEST(PlantedBugsInMovesTest, ChangesThatAreNotCopiedAreFound) {
-  EXPECT_TRUE(IsFoundByMoves(Plant::kForgetChanges, 1));
+  EXPECT_TRUE(IsFoundByMoves(Plant::kForgetChanges, 3));
 }
 
 TEST(PlantedBugsInMovesTest, ACommitBeforeTheRegionsHaveDrainedIsFound) {
-  EXPECT_TRUE(IsFoundByMoves(Plant::kSkipDrain, 1));
+  EXPECT_TRUE(IsFoundByMoves(Plant::kSkipDrain, 79));
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <iostream>
+
 #include "sim/simulation.h"
 
 namespace meridian::sim {
@@ -10,6 +12,7 @@ namespace {
 
 bool IsFoundByNearestReads(Plant plant, const std::string& words, std::uint64_t first) {
   for (std::uint64_t seed = first; seed < first + 30; ++seed) {
+    std::cout << "seed " << seed << '\n';
     const RunReport report = RunSeed(seed, {.plant = plant, .storm = std::chrono::seconds(12)});
     const auto says_so = [&](const std::string& said) { return said.starts_with(words); };
     if (std::ranges::any_of(report.violations, says_so)) return true;

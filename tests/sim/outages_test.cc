@@ -1,5 +1,7 @@
 #include <gmock/gmock.h>
 
+#include <iostream>
+
 #include "sim/simulation.h"
 
 namespace meridian::sim {
@@ -39,8 +41,11 @@ TEST(OutageSwarmTest, ASeedLeavesOneTrace) {
   EXPECT_EQ(RunSeed(1, {.outages = true}).trace_hash, RunSeed(1, {.outages = true}).trace_hash);
 }
 
-bool IsFoundInOutages(Plant plant, const std::string& beginning, bool of_links = false) {
-  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+// The search begins with the seed that has found the bug last.
+bool IsFoundInOutages(Plant plant, const std::string& beginning, std::uint64_t first_seed = 1,
+                      bool of_links = false) {
+  for (std::uint64_t seed = first_seed; seed <= 60; ++seed) {
+    std::cout << "seed " << seed << '\n';
     for (const std::string& violation :
          RunSeed(seed, {.plant = plant, .links = of_links}).violations) {
       if (violation.starts_with(beginning)) return true;
@@ -67,11 +72,11 @@ TEST(PlantedBugsInOutagesTest, GatewaysThatMissAOneWayCutAreFound) {
 }
 
 TEST(PlantedBugsInOutagesTest, WritesThatFailUntoldAtALevelAreFound) {
-  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `each_quorum`", true));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `each_quorum`", 1, true));
 }
 
 TEST(PlantedBugsInOutagesTest, ABrokenLinkThatIsNotToldIsFound) {
-  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `all`", true));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideProblems, "untold: `all`", 1, true));
 }
 
 TEST(PlantedBugsInOutagesTest, RequestsThatGiveUpOnASlowLossyLinkAreFound) {

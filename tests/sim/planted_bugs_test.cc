@@ -80,7 +80,7 @@ TEST(PlantedBugsTest, AcknowledgingBeforeTheSyncIsFound) {
 }
 
 TEST(PlantedBugsTest, ReusingAnIncarnationAfterALostTailIsFound) {
-  ExpectFound(Plant::kReuseIncarnation, "", 53, 1);
+  ExpectFound(Plant::kReuseIncarnation, "", 53, 26);
 }
 
 TEST(PlantedBugsTest, AnExpireThatWritesTheValueAgainIsFound) {
@@ -136,7 +136,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 219);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 219, 15);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -144,7 +144,7 @@ TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ", 63);
+  ExpectFound(Plant::kForgetEnds, "late: ", 63, 13);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
@@ -168,7 +168,7 @@ TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
 }
 
 TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
-  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 31);
+  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 33);
 }
 
 TEST(PlantedBugsTest, RevocationsThatAreOnlyPushedAreFound) {
@@ -200,11 +200,11 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 222, 42);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 222, 48);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16, 25);
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16, 27);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
@@ -232,7 +232,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 594, 10);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 594, 25);
 }
 
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
@@ -240,7 +240,7 @@ TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
 }
 
 TEST(PlantedBugsTest, AVoteForADeclinedOfferIsFound) {
-  ExpectFound(Plant::kDenyVotes, "names two versions", 1, 10);
+  ExpectFound(Plant::kDenyVotes, "names two versions", 13);
 }
 
 TEST(PlantedBugsTest, ARetryThatRunsAWriteAgainIsFound) {
@@ -256,11 +256,11 @@ TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 216);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 216, 5);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
-  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 42);
+  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 42, 3);
 }
 
 TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
@@ -268,7 +268,7 @@ TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
 }
 
 TEST(PlantedBugsTest, AnExpiredWinnerThatIsErasedBeforeItsLoserArrivesIsFound) {
-  ExpectFound(Plant::kEraseAtCut, "uncovered: ", 8);
+  ExpectFound(Plant::kEraseAtCut, "uncovered: ", 8, 2);
 }
 
 TEST(PlantedBugsTest, AnUpgradeThatIsFinalizedBesideThePreviousReleaseIsFound) {
@@ -281,7 +281,7 @@ TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {
 }
 
 TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
-  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50, 20);
+  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50, 27);
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {

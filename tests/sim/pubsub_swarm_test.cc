@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <iostream>
+
 #include "sim/simulation.h"
 
 namespace meridian::sim {
@@ -16,6 +18,7 @@ RunReport RunWithMessages(std::uint64_t seed, Plant plant = Plant::kNothing) {
 
 bool IsFoundByMessages(Plant plant, const std::string& words, std::uint64_t first_seed = 1) {
   for (std::uint64_t seed = first_seed; seed <= 100; ++seed) {
+    std::cout << "seed " << seed << '\n';
     for (const std::string& violation : RunWithMessages(seed, plant).violations) {
       if (violation.find(words) != std::string::npos) return true;
     }

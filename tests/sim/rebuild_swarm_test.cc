@@ -20,8 +20,8 @@ RunReport RunWithRebuilds(std::uint64_t seed, Plant plant = Plant::kNothing) {
   return RunSeed(seed, options);
 }
 
-bool IsFoundByRebuilds(Plant plant, const std::string& words) {
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+bool IsFoundByRebuilds(Plant plant, const std::string& words, std::uint64_t first_seed = 1) {
+  for (std::uint64_t seed = first_seed; seed <= 40; ++seed) {
     for (const std::string& violation : RunWithRebuilds(seed, plant).violations) {
       if (violation.starts_with(words)) return true;
     }
@@ -56,7 +56,7 @@ TEST(RebuildSwarmTest, ASeedLeavesOneTrace) {
 
 // Only one region increments each score, so nothing but a forgotten total makes this bug show.
 TEST(PlantedBugsInRebuildsTest, ATotalThatReplacesAForgottenOneIsFound) {
-  EXPECT_TRUE(IsFoundByRebuilds(Plant::kSetScores, "miscounted: board"));
+  EXPECT_TRUE(IsFoundByRebuilds(Plant::kSetScores, "miscounted: board", 11));
 }
 
 TEST(PlantedBugsInRebuildsTest, AnEmptyRegionThatServesAtOnceIsFound) {

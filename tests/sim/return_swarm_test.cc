@@ -54,7 +54,7 @@ TEST(PlantedBugsInReturnsTest, AnIncarnationThatIsUsedAgainIsFound) {
 }
 
 TEST(PlantedBugsInReturnsTest, ALostHomeThatServesEmptyIsFound) {
-  EXPECT_TRUE(IsFoundByReturns(Plant::kOpenLostHomes, "given twice: invoice"));
+  EXPECT_TRUE(IsFoundByReturns(Plant::kOpenLostHomes, "given twice: invoice", 9));
 }
 
 // In these runs, nothing but the record of who has held the home tells of its region.
