@@ -3,8 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <iostream>
 #include <utility>
 
+#include "cost/instructions.h"
 #include "cost/metered_node.h"
 #include "cost/work.h"
 #include "redis/conversation.h"
@@ -33,20 +35,30 @@ class CountedNode {
   // counts, because queues allocate only now and then.
   Work WorkOf(const std::vector<Bytes>& words) { return WorkOfAll({words}); }
   Work WorkOfAll(const std::vector<std::vector<Bytes>>& pipeline) {
-    Bytes request;
-    for (const std::vector<Bytes>& words : pipeline) {
-      request += '*' + std::to_string(words.size()) + "\r\n";
-      for (const Bytes& word : words)
-        request += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
-    }
+    const Bytes request = RequestOf(pipeline);
     for (int i = 0; i < 3; ++i) Run(request);
     return std::ranges::min({Run(request), Run(request), Run(request)}, {}, &Work::allocations);
+  }
+  // Call WorkOf first, so that the key exists.
+  std::uint64_t InstructionsOf(const std::vector<Bytes>& words) {
+    const Bytes request = RequestOf({words});
+    return CountInstructions([&] { Run(request); });
   }
   std::uint64_t CopiesOf(const std::vector<Bytes>& words) {
     return WorkOf(words).bytes_copied / kLargeValueBytes;
   }
 
  private:
+  static Bytes RequestOf(const std::vector<std::vector<Bytes>>& pipeline) {
+    Bytes request;
+    for (const std::vector<Bytes>& words : pipeline) {
+      request += '*' + std::to_string(words.size()) + "\r\n";
+      for (const Bytes& word : words)
+        request += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    }
+    return request;
+  }
+
   static node::RingNodeOptions Options(topology::Topology topology) {
     node::RingNodeOptions options;
     options.topology = std::move(topology);
@@ -170,7 +182,7 @@ topology::Topology WithPrefixes(int others) {
                          prefixes + "]}\n")));
 }
 
-TEST(PrefixCountsTest, AThousandPrefixesAddNoAllocationAndFewComparisons) {
+TEST(PrefixCountsTest, AThousandPrefixesAddNoAllocationAndAtMostFivePercentOfTheInstructions) {
   CountedNode plain(WithPrefixes(0));
   CountedNode divided(WithPrefixes(999));
   for (const std::vector<Bytes>& words :
@@ -181,8 +193,11 @@ TEST(PrefixCountsTest, AThousandPrefixesAddNoAllocationAndFewComparisons) {
     const Work without = plain.WorkOf(words);
     const Work with = divided.WorkOf(words);
     EXPECT_LE(with.allocations, without.allocations) << words[0];
-    // The connection and the node each search the sorted prefixes once.
-    EXPECT_LE(with.comparisons, without.comparisons + 30) << words[0];
+    const std::uint64_t usual = plain.InstructionsOf(words);
+    const std::uint64_t routed = divided.InstructionsOf(words);
+    std::cout << words[0] << ": " << usual << " and " << routed << " instructions\n";
+    EXPECT_GT(routed, usual) << words[0];
+    EXPECT_LE(routed, usual + usual / 20) << words[0];
   }
 }
 
