@@ -16,6 +16,9 @@ PROGRAM = "clang-tidy-22"
 TREE = Path("build/lint")
 COMPILE_ERROR = "[clang-diagnostic-error]"
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
+LAST_UNNAMED_NAMESPACE = re.compile(
+    r"^namespace \{$((?:(?!^\}  // namespace$).)*)^\}(  // namespace\n\}  // namespace \S+\n)\Z",
+    re.MULTILINE | re.DOTALL)
 DIAGNOSTIC_START = re.compile(r"^(?=(?:.+:\d+:\d+: )?(?:warning|error): )", re.MULTILINE)
 
 
@@ -29,7 +32,12 @@ def compiler_flags() -> list[str]:
     return list(dict.fromkeys(word for word in words if word.startswith(("-I", "-D", "-std="))))
 
 
-def own_lines(path: Path) -> list[str]:
+def with_own_names(text: str, number: int) -> str:
+    """Keeps the names of a file that ends in its unnamed namespace, as tests do, from the others."""
+    return LAST_UNNAMED_NAMESPACE.sub(rf"namespace file_{number} {{ namespace {{\1}}}}\2", text)
+
+
+def own_lines(path: Path, number: int) -> list[str]:
     """Returns the file as part of a unit that is elsewhere, so its neighbours get absolute paths.
 
     Adding its folder to the search path would hide other files' headers: src/crdt has a types/ too.
@@ -41,7 +49,7 @@ def own_lines(path: Path) -> list[str]:
         neighbour = path.parent / include[1]
         return f'#include "{neighbour}"' if neighbour.is_file() else include[0]
 
-    return INCLUDE.sub(absolute, path.read_text()).split("\n")
+    return INCLUDE.sub(absolute, with_own_names(path.read_text(), number)).split("\n")
 
 
 def diagnostics(files: list[Path], flags: list[str]) -> list[str]:
@@ -49,7 +57,7 @@ def diagnostics(files: list[Path], flags: list[str]) -> list[str]:
     lines: list[str] = []
     origins: list[str] = []
     for path in files:
-        own = own_lines(path)
+        own = own_lines(path, len(lines))
         lines += own
         origins += [f"{path}:{number + 1}" for number in range(len(own))]
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=TREE.resolve()) as unit:
@@ -78,6 +86,8 @@ def check_batch(files: list[Path], flags: list[str]) -> str:
         apart = [path for path in files if path in failed]
         if len(apart) in (0, len(files)):
             apart = files[len(files) // 2:]
+        print(f"{PROGRAM} runs again, because these do not compile with the others:",
+              *(path.name for path in apart), flush=True)
         rest = [path for path in files if path not in apart]
         return check_batch(rest, flags) + check_batch(apart, flags)
     return "".join(text for text in found if COMPILE_ERROR in text or file_of(text) in files)

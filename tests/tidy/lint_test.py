@@ -93,6 +93,15 @@ class LintTest(unittest.TestCase):
         self.lint(0, "src", PATH=f"{self.root}/counting:{os.environ['PATH']}")
         self.assertEqual((self.root / "runs").read_text(), "run\n")
 
+    def test_tests_may_use_the_same_names_and_are_still_checked(self):
+        text = ("namespace a {{\nnamespace {{\nint Same() {{ return 1; }}\nint {}();\n"
+                "}}  // namespace\n}}  // namespace a\n")
+        self.write({"tests/one_test.cc": text.format("Fine"),
+                    "tests/other_test.cc": text.format("badly_named")})
+        output = self.lint(1, "tests")
+        self.assertIn("other_test.cc:4:", output)
+        self.assertNotIn("runs again", output)
+
     def test_moved_and_edited_files_stay_old(self):
         (self.root / "src").rename(self.root / "lib")
         (self.root / "old-script").unlink()
