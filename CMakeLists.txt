@@ -117,5 +117,5 @@ if(MERIDIAN_TESTS)
   enable_testing()
   include(cmake/tests.cmake)
   include(cmake/storage_tests.cmake)
-  add_dependencies(process_all meridian_sdk)  # tests/package installs it.
+  add_dependencies(system_all meridian_sdk)  # tests/package installs it.
 endif()

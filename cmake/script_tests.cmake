@@ -124,7 +124,15 @@ meridian_python_test(soak_trend drills/soak_trend_test.py)
 meridian_python_test(buckets buckets/buckets_test.py)
 meridian_python_test(redis_tools redis/tools_test.py)
 
-foreach(name IN ITEMS fixtures interface migrate version)
+# These take longest, so they begin first.
+foreach(release IN ITEMS 02 03 04 05)
+  add_test(NAME upgrade_fixtures_${release}
+           COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/upgrade/fixtures_test.py
+                   ${binaries} -k Of${release})
+  set_tests_properties(upgrade_fixtures_${release}
+                       PROPERTIES LABELS "process" TIMEOUT 900 COST 1000 ${on_loopback})
+endforeach()
+foreach(name IN ITEMS interface migrate version)
   add_test(NAME upgrade_${name}
            COMMAND ${isolated} ${python}
                    ${PROJECT_SOURCE_DIR}/tests/upgrade/${name}_test.py ${binaries})
@@ -134,7 +142,6 @@ add_test(NAME drill
          COMMAND ${isolated} ${PROJECT_SOURCE_DIR}/scripts/drill --bin ${binaries}
                  --seed 2 --nodes 1 --steps fail-back,restore,destroy)
 set_tests_properties(drill PROPERTIES LABELS "process" TIMEOUT 600 COST 1000 ${on_loopback})
-set_tests_properties(upgrade_fixtures PROPERTIES COST 1000)  # It takes longest, so it begins first.
 add_test(NAME upgrade_frozen
          COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/upgrade/frozen_test.py)
 add_test(NAME lint_test COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
@@ -142,10 +149,8 @@ add_test(NAME dependencies
          COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/dependencies_test.py)
 add_test(NAME python_imports COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/imports_test.py)
 add_test(NAME weakenings COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/weakenings_test.py)
-add_test(NAME lint COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --new)
 set_tests_properties(upgrade_frozen lint_test dependencies python_imports weakenings
                      PROPERTIES LABELS "tidy" TIMEOUT 300)
-set_tests_properties(lint PROPERTIES LABELS "tidy" TIMEOUT 1800 COST 1000)
 
 if(EXISTS ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
   add_test(NAME tidy

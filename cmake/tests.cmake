@@ -9,10 +9,10 @@
 #             tests/package, which installs them
 #             clients/conformance, which plays the same cases to each client
 #             tests/upgrade, which opens what earlier releases wrote
-#   tidy      scripts/tidy.py, the linters, their own tests, and clang-format
+#   tidy      scripts/tidy.py, the tests of the linters, and clang-format
 #
-# A label that ends in -slow is run by `scripts/test --slow`, and any other by `scripts/test`
-# (test_tiers.cmake).
+# A label that ends in -slow is run by `scripts/test --slow`, one that ends in -long by
+# `scripts/test --long`, and any other by `scripts/test` (test_tiers.cmake).
 #
 # `ninja unit_all` builds what the labels unit and fuzz run, `ninja process_all` what the label process
 # does, and `ninja system_all` that and all the rest, with the benchmarks. Their main() is gmock's.
@@ -116,16 +116,19 @@ function(meridian_test name)
   else()
     add_dependencies(first_tier ${name})
   endif()
-  set(filter)
-  list(JOIN MERIDIAN_LONG_CASES_${name} ":" long_cases)
-  if(long_cases)
-    set(filter TEST_FILTER "-${long_cases}")
-    gtest_discover_tests(${name} TEST_FILTER "${long_cases}"
-      DISCOVERY_MODE PRE_TEST
-      DISCOVERY_TIMEOUT 60
-      PROPERTIES LABELS "${ARG_LABEL}-slow" TIMEOUT ${ARG_TIMEOUT} COST 500 ${lock})
-  endif()
-  gtest_discover_tests(${name} ${filter}
+  set(taken "")
+  foreach(tier IN ITEMS long slow)
+    string(TOUPPER ${tier} upper)
+    list(JOIN MERIDIAN_${upper}_CASES_${name} ":" cases)
+    if(cases)
+      gtest_discover_tests(${name} TEST_FILTER "${cases}-${taken}"
+        DISCOVERY_MODE PRE_TEST
+        DISCOVERY_TIMEOUT 60
+        PROPERTIES LABELS "${ARG_LABEL}-${tier}" TIMEOUT ${ARG_TIMEOUT} COST 500 ${lock})
+      string(APPEND taken "${cases}:")
+    endif()
+  endforeach()
+  gtest_discover_tests(${name} TEST_FILTER "*-${taken}"
     DISCOVERY_MODE PRE_TEST
     DISCOVERY_TIMEOUT 60
     PROPERTIES LABELS "${label}" TIMEOUT ${ARG_TIMEOUT} ${lock})

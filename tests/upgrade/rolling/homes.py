@@ -4,7 +4,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from tests.harness.checks import require, wait_until
+from tests.harness.checks import poll, require
 from tests.harness.failover import RegionClient
 from tests.harness.layout import nodes_of
 from tests.harness.sandbox import all_follow
@@ -31,8 +31,8 @@ def status(system: System, binaries: Path, home: str) -> Any:
 
 
 def await_standbys(system: System, binaries: Path, home: str) -> None:
-    wait_until(lambda: all_follow(status(system, binaries, home)),
-               f"every region of {home} to follow it and vote")
+    last = poll(lambda: status(system, binaries, home), until=all_follow)
+    require(all_follow(last), f"not every region of {home} came to follow it and vote: {last}")
 
 
 def move(system: System, binaries: Path, home: str, region: str) -> None:
