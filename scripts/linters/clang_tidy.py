@@ -33,7 +33,7 @@ def compiler_flags() -> list[str]:
 
 
 def with_own_names(text: str, number: int) -> str:
-    """Keeps the names of a file that ends in its unnamed namespace, as tests do, from the others."""
+    """Hides the names of a file that ends in its unnamed namespace, as tests do, from others."""
     return LAST_UNNAMED_NAMESPACE.sub(rf"namespace file_{number} {{ namespace {{\1}}}}\2", text)
 
 
