@@ -67,7 +67,11 @@ class System:
         return done.stdout
 
     def launch(self, binaries: Path, name: str) -> None:
-        """Starts the process without waiting for it. It is killed if this program dies."""
+        """Starts the process without waiting for it. It is killed if this program dies.
+
+        Linux shares time out among sessions first. So it gets its own, as those of a sandbox do, or
+        the sandboxes of other tests would starve it.
+        """
         program = ([str(binaries / "meridian-gateway")] if self.processes[name].is_gateway else
                    [str(binaries / "meridiand"), "--data", f"data/{name}"])
         keys = (["--credentials", f"credentials/{name}.keys"] if self.login else
@@ -76,7 +80,7 @@ class System:
             self._running[name] = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", *program, "--topology", "topology.yaml",
                  "--name", name, *keys], cwd=self.folder, env=environment() | self.settings,
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
     def start(self, binaries: Path, names: Iterable[str]) -> None:
         """Starts the processes together, and waits until /ready succeeds on each."""
