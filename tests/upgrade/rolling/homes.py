@@ -1,6 +1,7 @@
 """Reaches a home's database, and waits for its standbys."""
 
 import json
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -31,7 +32,7 @@ def status(system: System, binaries: Path, home: str) -> Any:
 
 
 def await_standbys(system: System, binaries: Path, home: str) -> None:
-    last = poll(lambda: status(system, binaries, home), until=all_follow)
+    last = poll(partial(status, system, binaries, home), until=all_follow)
     require(all_follow(last), f"not every region of {home} came to follow it and vote: {last}")
 
 
