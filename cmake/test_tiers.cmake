@@ -17,21 +17,23 @@ set(MERIDIAN_SLOW_CASES_process_tests "LivenessTest.*")
 # The first tier keeps the written scenarios with small stores, and of the swarm's six shards the first two.
 set(MERIDIAN_SLOW_CASES_sim_tests "PlantedBug*" "*SeedsTest.*" "KeyLedgerTest.*" "LargeValuesTest.*"
     "RedisSwarmTest.*" "RebuildSwarmTest.*" "RefillSwarmTest.*" "FailoverSwarmTest.*"
-    "NearestSwarmTest.*" "ReturnSwarmTest.*" "PubSubSwarmTest.*" "MoveSwarmTest.*"
+    "NearestSwarmTest.*" "PubSubSwarmTest.*" "MoveSwarmTest.*"
     "RefillFaultsTest.*" "OutageSwarmTest.*" "EvictionSwarmTest.*"
     "Shard/SwarmTest.*/2" "Shard/SwarmTest.*/3" "Shard/SwarmTest.*/4" "Shard/SwarmTest.*/5")
 
 # These cases are long, even if they are named above. They are those that take the most CPU.
-set(MERIDIAN_LONG_CASES_process_tests "FloodTest.*" "CrashTest.A*GatewayKilled*"
-    "SecurityTest.AllKeysAreReplacedUnderLoad*")
+set(MERIDIAN_LONG_CASES_process_tests "FloodTest.*" "CrashTest.*DuringALoad*" "CrashTest.*Terminated*"
+    "RollingRestartTest.*" "SecurityTest.AllKeysAreReplacedUnderLoad*" "BackupAndFeedTest.AWipedRegion*"
+    "BackupManualTest.OneRegionAndThenAll*" "RegionRunbooksTest.ARegionIsAddedAndRemoved")
 set(MERIDIAN_LONG_CASES_sim_tests "*RefillRateTest.*" "RefillCostTest.*" "OutageSwarmTest.Seeds*"
-    "LargeValuesTest.TheLargest*")
+    "LargeValuesTest.TheLargest*" "RedisSwarmTest.MostOperations*" "ReturnSwarmTest.*")
 
 # Of the tests that are not gtest cases, the first tier has these and those with the label `unit`.
 set(MERIDIAN_FIRST_TIER_SCRIPTS readme standbys drill redis_differential)
 # These are long, and the rest are slow. The slow tier opens the oldest fixture and the newest.
 set(MERIDIAN_LONG_SCRIPTS package hosts install upgrade_fixtures_03 upgrade_fixtures_04 memory_budget
-    redis_differential_home console_page)
+    redis_differential_home redis_transfer round_trip long_link buckets transport console_page
+    console_history console_lookup)
 
 # Call this after the last add_test.
 function(meridian_label_slow_scripts)

@@ -160,6 +160,7 @@ if(NOT MERIDIAN_SANITIZE)
   meridian_test(cost_tests LABEL unit TIMEOUT 300 FOLDERS cost
                 LIBRARIES meridian_test_support meridian_io meridian_redis meridian_node)
   target_link_options(cost_tests PRIVATE LINKER:--wrap=memcmp,--wrap=_Znwm,--wrap=memcpy,--wrap=memmove)
+  meridian_link_optimized_first(cost_tests redis)  # Instructions are counted too.
 endif()
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)

@@ -31,15 +31,15 @@ TEST(NearestSwarmTest, SeedsKeepThePromises) {
 }
 
 TEST(PlantedBugsInNearestReadsTest, ACopyThatLacksTheConnectionsWriteIsFound) {
-  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoDots, "unseen write: ", 1));
+  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoDots, "unseen write: ", 7));
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatLacksTheConnectionsWriteIsFound) {
-  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoEntries, "unseen write: ", 9));
+  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoEntries, "unseen write: ", 17));
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatIsTooFarBehindIsFound) {
-  EXPECT_TRUE(IsFoundByNearestReads(Plant::kFreshStandbys, "too stale: ", 37));
+  EXPECT_TRUE(IsFoundByNearestReads(Plant::kFreshStandbys, "too stale: ", 54));
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ TEST(OutageSwarmTest, ASeedLeavesOneTrace) {
 // The search begins with the seed that has found the bug last.
 bool IsFoundInOutages(Plant plant, const std::string& beginning, std::uint64_t first_seed = 1,
                       bool of_links = false) {
-  for (std::uint64_t seed = first_seed; seed <= 60; ++seed) {
+  for (std::uint64_t seed = first_seed; seed < first_seed + 60; ++seed) {
     std::cout << "seed " << seed << '\n';
     for (const std::string& violation :
          RunSeed(seed, {.plant = plant, .links = of_links}).violations) {
@@ -55,7 +55,7 @@ bool IsFoundInOutages(Plant plant, const std::string& beginning, std::uint64_t f
 }
 
 TEST(PlantedBugsInOutagesTest, HealthThatPeersAreNotToldIsFound) {
-  EXPECT_TRUE(IsFoundInOutages(Plant::kHideHealth, "readiness: "));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kHideHealth, "readiness: ", 19));
 }
 
 TEST(PlantedBugsInOutagesTest, AStatusThatSaysNothingIsFound) {
@@ -68,7 +68,7 @@ TEST(PlantedBugsInOutagesTest, ANodeThatMissesItsOneWayFaultIsFound) {
 
 TEST(PlantedBugsInOutagesTest, GatewaysThatMissAOneWayCutAreFound) {
   EXPECT_TRUE(IsFoundInOutages(Plant::kTrustLinks, "readiness: "));
-  EXPECT_TRUE(IsFoundInOutages(Plant::kTrustLinks, "stopped: "));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kTrustLinks, "stopped: ", 19));
 }
 
 TEST(PlantedBugsInOutagesTest, WritesThatFailUntoldAtALevelAreFound) {
@@ -90,11 +90,11 @@ TEST(PlantedBugsInOutagesTest, RequestsThatGiveUpOnASlowLossyLinkAreFound) {
 }
 
 TEST(PlantedBugsInOutagesTest, TimestampsThatStayAheadAreFound) {
-  EXPECT_TRUE(IsFoundInOutages(Plant::kKeepFuture, "clock: "));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kKeepFuture, "clock: ", 14));
 }
 
 TEST(PlantedBugsInOutagesTest, AHomeThatStaysOnALowDiskIsFound) {
-  EXPECT_TRUE(IsFoundInOutages(Plant::kUnfitStandbys, "stopped: the home's writes"));
+  EXPECT_TRUE(IsFoundInOutages(Plant::kUnfitStandbys, "stopped: the home's writes", 11));
 }
 
 }  // namespace
