@@ -124,7 +124,7 @@ meridian_python_test(soak_trend drills/soak_trend_test.py)
 meridian_python_test(buckets buckets/buckets_test.py)
 meridian_python_test(redis_tools redis/tools_test.py)
 
-# These take longest, so they begin first.
+# Each release with a fixture is named here. These take longest, so they begin first.
 foreach(release IN ITEMS 02 03 04 05)
   add_test(NAME upgrade_fixtures_${release}
            COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/upgrade/fixtures_test.py

@@ -14,8 +14,9 @@
 # A label that ends in -slow is run by `scripts/test --slow`, one that ends in -long by
 # `scripts/test --long`, and any other by `scripts/test` (test_tiers.cmake).
 #
-# `ninja unit_all` builds what the labels unit and fuzz run, `ninja process_all` what the label process
-# does, and `ninja system_all` that and all the rest, with the benchmarks. Their main() is gmock's.
+# `ninja unit_all` builds what the labels unit and fuzz run, `ninja process_all` what the label
+# process-slow does, and `ninja system_all` that and all the rest, with the C++ client's library and
+# the benchmarks. Their main() is gmock's.
 
 # Tests that listen on ports run side by side, each in a network namespace. Where those may not be
 # made, they run one after the other.
