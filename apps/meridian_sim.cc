@@ -33,6 +33,7 @@ struct Arguments {
   bool links = false;
   bool log_alone = false;
   bool wide = false;
+  bool shards = false;
   bool rebuilds = false;
   bool returns = false;
   bool moves = false;
@@ -132,6 +133,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"forget-changes", sim::Plant::kForgetChanges},
     {"hide-restarts", sim::Plant::kHideRestarts},
     {"skip-drain", sim::Plant::kSkipDrain},
+    {"settle-at-first-shard", sim::Plant::kSettleAtFirstShard},
 };
 
 constexpr const char* kFooter =
@@ -157,6 +159,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   if (arguments.cold) options.cold = true;
   options.homes = arguments.homes;
   options.wide = arguments.wide;
+  options.shards = arguments.shards;
   options.rebuilds = arguments.rebuilds;
   options.returns = arguments.returns;
   options.moves = arguments.moves;
@@ -184,6 +187,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.cold) command += " --cold";
   if (arguments.homes) command += *arguments.homes ? " --homes" : " --no-homes";
   if (arguments.wide) command += " --wide";
+  if (arguments.shards) command += " --shards";
   if (arguments.rebuilds) command += " --rebuilds";
   if (arguments.returns) command += " --returns";
   if (arguments.moves) command += " --moves";
@@ -339,6 +343,7 @@ void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
          "--no-homes", [&] { arguments.homes = false; }, "no run has a home")
       ->excludes(homes);
   app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
+  app.add_flag("--shards", arguments.shards, "nodes have several shards, and their number changes");
   CLI::Option* const rebuilds =
       app.add_flag("--rebuilds", arguments.rebuilds,
                    "whole regions are wiped and restored while Redis clients count and take locks")

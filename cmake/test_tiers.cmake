@@ -17,7 +17,7 @@ set(MERIDIAN_SLOW_CASES_process_tests "LivenessTest.*")
 # The first tier keeps the written scenarios with small stores, and of the swarm's six shards the first two.
 set(MERIDIAN_SLOW_CASES_sim_tests "PlantedBug*" "*SeedsTest.*" "KeyLedgerTest.*" "LargeValuesTest.*"
     "RedisSwarmTest.*" "RebuildSwarmTest.*" "RefillSwarmTest.*" "FailoverSwarmTest.*"
-    "NearestSwarmTest.*" "PubSubSwarmTest.*" "MoveSwarmTest.*"
+    "NearestSwarmTest.*" "PubSubSwarmTest.*" "MoveSwarmTest.*" "ShardSwarmTest.*"
     "RefillFaultsTest.*" "OutageSwarmTest.*" "EvictionSwarmTest.*"
     "Shard/SwarmTest.*/2" "Shard/SwarmTest.*/3" "Shard/SwarmTest.*/4" "Shard/SwarmTest.*/5")
 

@@ -85,6 +85,7 @@ UNTESTED_FILES = {
     # A line a message; the test goes through all of them.
     "local/messages/*_messages.cc": "tests/unit/local/messages/ring_message_test.cc",
     "wan/messages/*_messages.cc": "tests/unit/wan/messages/messages_test.cc",
+    "node/shards/shard_map.cc": "tests/unit/node/shards/shard_router_test.cc",
     # What these promise is about several nodes, so whole ones are run.
     "node/moves/*.cc": "tests/scenario/key_moves_test.cc",
     "node/requests/key_routes.cc": "tests/scenario/key_moves_test.cc",

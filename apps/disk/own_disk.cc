@@ -20,8 +20,8 @@ namespace {
 
 constexpr const char* kRunbook = "docs/runbooks/a-disk-is-damaged.md";
 
-// The disk that OnDamage is about; null while no store is open.
-std::atomic<OwnDisk*> open_disk = nullptr;
+// The machine of this thread reads that disk.
+thread_local OwnDisk* disk_of_thread = nullptr;
 std::atomic<bool> stays_down = false;
 std::mutex ending;
 
@@ -29,13 +29,24 @@ std::mutex ending;
 
 OwnDisk::OwnDisk(DiskSetup setup, Log& log)
     : setup_(std::move(setup)), log_(log), directory_(setup_.options.path) {
-  setup_.options.on_damage = StopOnDiskError;
-  OnDiskError() = OnDamage;
+  setup_.options.on_damage = [this](const Error& error) { Stop(error); };
+  disk_of_thread = this;
+  static std::once_flag is_handled;
+  std::call_once(is_handled, [] {
+    OnDiskError() = [](const Error& error) {
+      if (disk_of_thread != nullptr) disk_of_thread->OnDamage(error);
+    };
+  });
+}
+
+void OwnDisk::Stop(const Error& error) {
+  OnDamage(error);
+  StopOnDiskError(error);
 }
 
 OwnDisk::~OwnDisk() {
   storage_.reset();
-  open_disk = nullptr;
+  disk_of_thread = nullptr;
 }
 
 void OwnDisk::StayDown() {
@@ -45,16 +56,15 @@ void OwnDisk::StayDown() {
 // In whichever thread has met the damage. Only a written note leads to a restart, and a start that
 // finds one either keeps one more damaged store or ends. So there is no endless loop.
 void OwnDisk::OnDamage(const Error& error) {
-  OwnDisk* const disk = open_disk;
-  if (disk == nullptr || error.code == ErrorCode::kIo) return;
+  if (!is_open_ || error.code == ErrorCode::kIo) return;
   ending.lock();  // A second thread waits here for the end of the process.
-  disk->log_.Write(Severity::kError, "this disk is damaged: " + error.message);
-  const Result<Done> noted = io::WriteFile(disk->directory_.NotePath(), error.message + '\n');
+  log_.Write(Severity::kError, "this disk is damaged: " + error.message);
+  const Result<Done> noted = io::WriteFile(directory_.NotePath(), error.message + '\n');
   if (!noted) {
-    disk->log_.Write(Severity::kError, "stopping: " + noted.error().message);
+    log_.Write(Severity::kError, "stopping: " + noted.error().message);
   } else if (!stays_down) {
-    const Error failed = io::RestartThisProcess(disk->setup_.command_line);
-    disk->log_.Write(Severity::kError, "stopping: " + failed.message);
+    const Error failed = io::RestartThisProcess(setup_.command_line);
+    log_.Write(Severity::kError, "stopping: " + failed.message);
   }
   std::_Exit(1);
 }
@@ -127,10 +137,10 @@ Result<Done> OwnDisk::Examine() {
 }
 
 Result<Done> OwnDisk::OpenStore() {
-  open_disk = this;  // A compaction may begin before Open returns.
+  is_open_ = true;  // A compaction may begin before Open returns.
   auto opened = io::RocksdbStorage::Open(setup_.options);
   if (!opened) {
-    open_disk = nullptr;
+    is_open_ = false;
     return opened.failure();
   }
   storage_ = std::move(*opened);
@@ -140,7 +150,7 @@ Result<Done> OwnDisk::OpenStore() {
     return own;
   }
   storage_.reset();
-  open_disk = nullptr;
+  is_open_ = false;
   if (own.error().code == ErrorCode::kInvalidArgument) return Refusal(own);
   return own;
 }
@@ -226,14 +236,10 @@ void OwnDisk::CopyIdentity(const Storage& disk) {
   if (!written) log_.Write(Severity::kWarning, written.error().message);
 }
 
-std::string OwnDisk::Status() const {
-  return R"({"damaged_stores":)" + std::to_string(directory_.DamagedStores().size()) + '}';
-}
-
 void OwnDisk::Describe(api::Report& report) const {
   report.Gauge("damaged_stores",
                "Stores that were found damaged and salvaged, and are kept in the data directory.",
-               directory_.DamagedStores().size());
+               CountDamagedStores());
   storage_->Describe(report);
 }
 

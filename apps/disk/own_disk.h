@@ -7,6 +7,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -41,14 +42,16 @@ struct DiskSetup {
 
 class OwnDisk {
  public:
-  // A process has one. `log` outlives it.
+  // Each shard has one, which its thread makes and opens. `log` outlives it.
   OwnDisk(DiskSetup setup, Log& log);
   ~OwnDisk();
   OwnDisk(const OwnDisk&) = delete;
   OwnDisk& operator=(const OwnDisk&) = delete;
 
-  // After a success, StopOnDiskError restarts the process if the error is damage.
+  // After a success, StopOnDiskError on this thread restarts the process if the error is damage.
   Result<Done> Open();
+  // The same as StopOnDiskError, for any other thread.
+  [[noreturn]] void Stop(const Error& error);
   bool was_salvaged() const { return was_salvaged_; }
   io::RocksdbStorage& storage() { return *storage_; }
 
@@ -58,11 +61,11 @@ class OwnDisk {
   static void StayDown();
 
   // For /status and /metrics.
-  std::string Status() const;
+  std::size_t CountDamagedStores() const { return directory_.DamagedStores().size(); }
   void Describe(api::Report& report) const;
 
  private:
-  static void OnDamage(const Error& error);
+  void OnDamage(const Error& error);
   Result<Done> Refusal(const Result<Done>& own) const;
   Result<Done> RequireOwnUntouched() const;
   Result<Done> Examine();
@@ -78,6 +81,7 @@ class OwnDisk {
   io::StoreDirectory directory_;
   std::unique_ptr<io::RocksdbStorage> storage_;
   bool was_salvaged_ = false;
+  std::atomic<bool> is_open_ = false;
 };
 
 }  // namespace meridian::apps

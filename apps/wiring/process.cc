@@ -96,6 +96,14 @@ void WarnOfUntrustedPeers(const topology::Ring& ring, const io::Exposure& exposu
   }
 }
 
+std::vector<const io::ThreadLoad*> LoadsOf(const io::HistorySampler& own,
+                                           const OtherShards* others) {
+  std::vector<const io::ThreadLoad*> loads;
+  if (others != nullptr) loads = others->Loads();
+  loads.insert(loads.begin(), &own.load());
+  return loads;
+}
+
 bool Say(const std::string& what, const Error& error) {
   std::fprintf(stderr, "%s\n", Printable(what + ": " + error.message).c_str());
   return false;
@@ -121,6 +129,13 @@ std::string ZmqEndpoint(const topology::Address& address) {
   return "tcp://" + ToString(address);
 }
 
+// The largest request has to fit into each shard. The servers bound all of them together.
+void BoundQueues(std::size_t queue_bytes, unsigned shards, io::Driver::Options& options) {
+  options.requests_bytes_max = queue_bytes;
+  options.inbox_bytes_max = queue_bytes / shards;
+  options.held_bytes_max = 4 * queue_bytes / shards;
+}
+
 Process::Process(std::string name, Machine& machine, io::Driver::Options options,
                  Security& security, ConnectionOptions connections)
     : name_(name),
@@ -137,14 +152,27 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
   security_.exposure.refused = [this](const std::string& peer) {
     refusals_.Tell("network", peer, "it is not in a --trusted-network");
   };
-  options.fatal = [this](const Error& error) {
-    log_.Write(Severity::kError, "stopping: " + error.message);
-    status_ = 1;
-    loop_.stop();
-  };
-  options.requests_bytes_max = options.inbox_bytes_max = queue_bytes_;
-  options.held_bytes_max = 4 * queue_bytes_;
+  options.fatal = [this](const Error& error) { Fail(error); };
+  BoundQueues(connections.queue_bytes, connections.shards, options);
   driver_ = std::make_unique<io::Driver>(loop_, machine, std::move(options));
+}
+
+void Process::Fail(const Error& error) {
+  log_.Write(Severity::kError, "stopping: " + error.message);
+  status_ = 1;
+  loop_.stop();
+}
+
+void Process::UseShards(OtherShards& shards) {
+  other_shards_ = &shards;
+  connection_loops_.RouteBy(std::bind_front(&OtherShards::ServeFrom, &shards));
+}
+
+io::ServeExchange Process::ServeExchanges() {
+  if (other_shards_ != nullptr) return std::bind_front(&OtherShards::Submit, other_shards_);
+  return [this](std::shared_ptr<api::Exchange> request, std::function<void(Bytes)> answered) {
+    driver_->Submit(std::move(request), std::move(answered));
+  };
 }
 
 // The ring, the port and the server refer to the driver in what they have under way.
@@ -175,8 +203,18 @@ bool Process::OpenRing(const topology::Topology& file, const topology::Ring& rin
   WarnOfUntrustedPeers(ring, security_.exposure, log_);
   ring_peers_ = std::make_unique<io::MovedPeers>(RingPeersIn(file, ring.self()));
   ring_peers_->SetInForce(RingPeers(ring));
+  ListPeers(ring);
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
-                               ZmqEndpoints(ring_peers_->ToDial())};
+                               peer_list_.endpoints};
+  options.shards = peer_list_.shards;
+  if (OtherShards* const others = other_shards_) {
+    options.pass_message = [others](unsigned shard, Message message) {
+      others->Pass(shard, std::move(message));
+    };
+    options.pass_frame = [others](unsigned shard, zmq::message_t frame, std::string user) {
+      others->Pass(shard, std::move(frame), std::move(user));
+    };
+  }
   options.queue_bytes_max =
       CommandLimits{.growth = CommandLimits::GrowthAt(memory_bytes_)}.peer_queue_bytes();
   // A frame has about a MiB, unless it holds a larger row.
@@ -194,7 +232,8 @@ bool Process::OpenRing(const topology::Topology& file, const topology::Ring& rin
                                      ") come to this process, which is of \"" + own +
                                      "\": they are dropped; correct the ring addresses there");
   };
-  auto opened = io::ZmqRing::Open(loop_, zmq_, std::move(options), [this](Message message) {
+  ring_options_ = std::move(options);
+  auto opened = io::ZmqRing::Open(loop_, zmq_, ring_options_, [this](Message message) {
     driver_->Deliver(std::move(message));
   });
   if (!opened) return Say("ring address", opened.error());
@@ -245,7 +284,14 @@ void Process::FollowView(const topology::Ring& ring) {
     if (ring_keys_) ring_keys_->SetProcesses(NamesInRing(ring));
     ring_peers_->SetInForce(RingPeers(ring));
   }
-  if (ring_peers_->TakeChange()) ring_->SetPeers(ZmqEndpoints(ring_peers_->ToDial()));
+  if (!ring_peers_->TakeChange()) return;
+  ListPeers(ring);
+  ring_->SetPeers(peer_list_.endpoints, peer_list_.shards);
+  if (other_shards_ != nullptr) other_shards_->SetPeers(peer_list_);
+}
+
+void Process::ListPeers(const topology::Ring& ring) {
+  peer_list_ = {ZmqEndpoints(ring_peers_->ToDial()), NamesInRing(ring), ring.running_shards()};
 }
 
 // Before any socket binds: nobody would judge who connects.
@@ -313,6 +359,7 @@ Result<Done> Process::UseNewCredentials() {
   security_.signer->Use(now.signing_secrets);
   const io::CurveKeys before = ring_keys_->own();
   ring_keys_->SetSecrets(now.ring_secrets);
+  if (other_shards_ != nullptr) other_shards_->UseSecrets(now.ring_secrets, now.signing_secrets);
   if (Result<Done> bound = ring_->Rebind(); !bound) return bound;
   if (Result<Done> bound = rebind_clients_(); !bound) return bound;
   has_rebound_ = ring_keys_->own() != before;
@@ -369,6 +416,19 @@ void Process::WatchFromOutside() {
   outside_watch_->Start();
 }
 
+void Process::AddLoads(api::MetricSet& set) const {
+  const std::vector<const io::ThreadLoad*> loads = LoadsOf(sampler_, other_shards_);
+  for (std::size_t shard = 0; shard < loads.size(); ++shard) {
+    set.metrics.push_back({api::MetricKind::kCounter,
+                           "meridian_deciding_thread_cpu_seconds_total",
+                           "CPU time of a thread that executes this process's requests.",
+                           {},
+                           Milliseconds(loads[shard]->used()),
+                           api::kMilliseconds});
+    if (loads.size() > 1) set.metrics.back().labels["shard"] = std::to_string(shard);
+  }
+}
+
 // What /status and /metrics tell of every process: its protocol, how busy it is, and when its
 // certificates end.
 void Process::AddFacts(io::HttpExtras& extras) {
@@ -376,7 +436,11 @@ void Process::AddFacts(io::HttpExtras& extras) {
     nlohmann::json status = others ? nlohmann::json::parse(others()) : nlohmann::json::object();
     status["version"] = MERIDIAN_VERSION;
     status["protocol"] = speaks_;
-    status["busy_percent"] = sampler_.load().percent();
+    std::vector<int> busy;
+    for (const io::ThreadLoad* const load : LoadsOf(sampler_, other_shards_))
+      busy.push_back(load->percent());
+    status["busy_percent"] = std::ranges::max(busy);
+    if (busy.size() > 1) status["shards_busy_percent"] = busy;
     const std::string why_cut_off = outside_watch_ ? outside_watch_->WhyCutOff() : "";
     if (!why_cut_off.empty()) status["why_cut_off"] = why_cut_off;
     if (security_.credentials) {
@@ -398,12 +462,7 @@ void Process::AddFacts(io::HttpExtras& extras) {
                            {},
                            Milliseconds(io::Now().wall.time_since_epoch()),
                            api::kMilliseconds});
-    set.metrics.push_back({api::MetricKind::kCounter,
-                           "meridian_deciding_thread_cpu_seconds_total",
-                           "CPU time of the thread that executes this process's requests.",
-                           {},
-                           Milliseconds(sampler_.load().used()),
-                           api::kMilliseconds});
+    AddLoads(set);
     if (!security_.credentials) return set;
     add("meridian_certificate_end_timestamp_seconds",
         "When the first of this process's certificates expires.",
@@ -475,9 +534,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Node
   options.large_requests_bytes_max = queue_bytes_ / 4;
   options.backlog_bytes_max = 2 * queue_bytes_;
   options.all_backlogs_bytes_max = 4 * queue_bytes_;
-  const auto serve = [this](auto request, std::function<void(Bytes)> answered) {
-    driver_->Submit(std::move(request), std::move(answered));
-  };
+  const io::ServeExchange serve = ServeExchanges();
   if (node.sentinel.port != 0 && !OpenSentinel(ListenAt(topology, node.sentinel), options, serve))
     return false;
   redis_ = std::make_unique<io::redis::RedisServer>(
@@ -490,18 +547,25 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Node
     if (why_loading != published) why_loading_.Set(published = why_loading);
   });
   redis_->UseEndedKeys([this] {
-    return redis::EndedKeys{evicted_keys_.load(std::memory_order_relaxed),
-                            expired_keys_.load(std::memory_order_relaxed)};
+    redis::EndedKeys keys = other_shards_->CountEndedKeys();
+    keys.evicted += evicted_keys_.load(std::memory_order_relaxed);
+    keys.expired += expired_keys_.load(std::memory_order_relaxed);
+    return keys;
   });
   redis_->UseShards([this] { return shards_.Get(); });
-  redis_->UseLoading([this] { return *why_loading_.Get(); });
+  redis_->UseLoading([this] { return WhyLoading(); });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());
   steering_.StartSentinel(
       {loop_, *redis_, steering_.gate(), *security_.signer, log_, serve, Neighbours().tls,
-       [&why_loading] { return !why_loading.empty(); }, sentinel_.get()},
+       [this] { return !WhyLoading().empty(); }, sentinel_.get()},
       sentinel_names_);
   return true;
+}
+
+std::string Process::WhyLoading() const {
+  const std::shared_ptr<const std::string> own = why_loading_.Get();
+  return own->empty() ? other_shards_->WhyLoading() : *own;
 }
 
 bool Process::OpenHttp(const topology::Topology& topology, const topology::Address& bind,
@@ -516,10 +580,11 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   options.bodies_bytes_max = std::max(queue_bytes_, kBodiesBytesLeast);
   options.file_bytes_max = topology::kTopologyBytesMax;
   options.connections_max = ConnectionsMax("HTTP");
-  const auto serve = [this](auto request, std::function<void(Bytes)> answered) {
-    driver_->Submit(std::move(request), std::move(answered));
-  };
-  if (role_ == Role::kGateway) sampler_.SampleLagOf(serve);
+  if (role_ == Role::kGateway) {
+    sampler_.SampleLagOf([this](Bytes request, std::function<void(Bytes)> answered) {
+      driver_->Submit(std::move(request), std::move(answered));
+    });
+  }
   extras.cors = [this] { return served_view_.Get()->cors; };
   extras.is_in_topology = [this, in_file = bind.host](std::string_view host) {
     const auto is_named = [&](const io::Neighbour& process) {
@@ -539,7 +604,8 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
     options.gate = &steering_.gate();
     extras.steering = std::bind_front(&ClientSteering::Answer, &steering_);
   }
-  http_ = std::make_unique<io::HttpServer>(connection_loops_, options, serve, std::move(extras));
+  http_ = std::make_unique<io::HttpServer>(connection_loops_, options, ServeExchanges(),
+                                           std::move(extras));
   if (const auto started = http_->Start(); !started) return Say("http address", started.error());
   return true;
 }
@@ -553,22 +619,26 @@ void Process::OnSignal(int signal) {
 void Process::Stop() {
   // An answer that the machine has given may still be on its way to the client.
   const auto stopped = [this] {
-    --open_servers_;
+    if (--open_servers_ == 0 && other_shards_ != nullptr) other_shards_->OnServersClosed();
     driver_->CheckDrainedSoon();
   };
   open_servers_ = redis_ ? 2 : 1;
   if (sentinel_) ++open_servers_;
+  const Instant deadline = io::Now().monotonic + kDrainFor;
+  if (other_shards_ != nullptr) other_shards_->Drain(deadline);
   steering_.Stop();
   http_->Stop(stopped);
   if (redis_) redis_->Stop(stopped);
   if (sentinel_) sentinel_->Stop(stopped);
   driver_->Drain(
-      io::Now().monotonic + kDrainFor,
+      deadline,
       [this](bool clean) {
         log_.Write(clean ? Severity::kInfo : Severity::kWarning,
                    clean ? "stopped" : "stopped with requests unanswered");
       },
-      [this] { return open_servers_ == 0; });
+      [this] {
+        return open_servers_ == 0 && (other_shards_ == nullptr || other_shards_->HaveEnded());
+      });
 }
 
 void BecomeServer() {

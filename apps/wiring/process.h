@@ -38,6 +38,7 @@
 #include "local/upgrade/format_gossip.h"
 #include "topology/ring.h"
 #include "wiring/client_steering.h"
+#include "wiring/other_shards.h"
 #include "wiring/security.h"
 
 namespace meridian::apps {
@@ -64,7 +65,10 @@ struct ConnectionOptions {
   std::size_t queue_bytes = std::size_t{64} << 20;  // See io::MemoryPlan.
   std::uint64_t memory_bytes = UINT64_MAX;          // A gateway has no budget.
   std::vector<std::string> sentinel_names{"mymaster"};
+  unsigned shards = 1;  // So many share the queues.
 };
+
+void BoundQueues(std::size_t queue_bytes, unsigned shards, io::Driver::Options& options);
 
 // The parts of a running process around its machine, in the order they must go.
 class Process {
@@ -77,6 +81,8 @@ class Process {
   // Call this before the ring opens. The process announces that protocol, and ends if it has met a
   // system of a retired format. `formats` must outlive this object.
   void FollowFormat(const local::FormatGossip& formats);
+  // Call this before the ring opens too. `shards` must outlive this object.
+  void UseShards(OtherShards& shards);
   // Each says on stderr why when it fails.
   bool OpenRing(const topology::Topology& file, const topology::Ring& ring,
                 const topology::Address& bind);
@@ -84,8 +90,8 @@ class Process {
   bool OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                 io::HttpExtras extras);
 
-  // For clients of Redis. After OpenRing, and before OpenHttp, which shows its figures. The machine
-  // keeps `why_loading` up to date, and it outlives this object.
+  // For clients of Redis. After UseShards and OpenRing, and before OpenHttp, which shows its
+  // figures. The machine keeps `why_loading` up to date, and it outlives this object.
   bool OpenRedis(const topology::Topology& topology, const topology::Node& node,
                  const std::string& why_loading);
 
@@ -122,6 +128,12 @@ class Process {
   io::CheckToken token_check() const;
   std::function<api::TokenHold()> token_hold() const;
 
+  // These two are for the rings of other shards, once this one's is open.
+  const io::ZmqRing::Options& ring_options() const { return ring_options_; }
+  const RingPeerList& ring_peers() const { return peer_list_; }
+  // Ends the process at once, with status 1.
+  void Fail(const Error& error);
+
   // Until SIGTERM or SIGINT and the drain after it, or a failure. The exit status.
   int Run();
 
@@ -145,6 +157,10 @@ class Process {
   void OnSignal(int signal);
   void Stop();
   void FollowView(const topology::Ring& ring);
+  void ListPeers(const topology::Ring& ring);
+  io::ServeExchange ServeExchanges();
+  std::string WhyLoading() const;
+  void AddLoads(api::MetricSet& set) const;
   bool UseRingKeys(const topology::Ring& ring);
   std::optional<std::string> Identify(const io::ZapRequest& request);
   void WatchKeys();
@@ -195,6 +211,9 @@ class Process {
   std::shared_ptr<io::RingKeys> ring_keys_;  // null: all is in clear
   std::unique_ptr<io::ZapHandler> doorkeeper_;
   std::unique_ptr<io::Driver> driver_;
+  OtherShards* other_shards_ = nullptr;  // A gateway has none.
+  io::ZmqRing::Options ring_options_;
+  RingPeerList peer_list_;
   std::unique_ptr<io::ZmqRing> ring_;
   std::unique_ptr<io::MovedPeers> ring_peers_;
   Role role_ = Role::kNode;

@@ -366,6 +366,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The deciding thread of {{ $labels.process }} is {{ $value | humanizePercentage }} busy,
-            and more cores do not make it faster.
+            A deciding thread of {{ $labels.process }} is {{ $value | humanizePercentage }} busy.
+            If that is a node with idle cores, give its region more shards.
           runbook: docs/sizing.md

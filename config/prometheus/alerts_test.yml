@@ -590,6 +590,7 @@ tests:
           - exp_labels: {severity: warning, region: us-east, process: us-east-1}
             exp_annotations:
               summary: >-
-                The deciding thread of us-east-1 is 90% busy, and more cores do not make it faster.
+                A deciding thread of us-east-1 is 90% busy.
+                If that is a node with idle cores, give its region more shards.
               runbook: docs/sizing.md
       - {alertname: MeridianDecidingThreadBusy, eval_time: 25m}

@@ -581,6 +581,7 @@ struct SettlePops {
   static constexpr std::uint8_t kNumber = 0x7d;
   std::uint64_t number = 0;  // This is HomeNote::owed.
   bool is_delivered = false;
+  std::uint8_t shard = 0;  // It has given the number. This is not encoded.
 
   template <class Archive>
   void serialize(Archive& archive) {

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "api/answer.h"
@@ -27,6 +28,8 @@ struct Exchange {
   ClientAnswer answer{};
   std::vector<std::shared_ptr<Exchange>> parts{};  // If there are any, `command` means nothing.
   Bytes body{};                                    // The encoded answer to a part is left here.
+  // A node with several shards notes here which of them gets the request.
+  std::optional<std::uint8_t> shard{};
 };
 
 // `payload_bytes` is about the size of the keys and values in the command.

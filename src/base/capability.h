@@ -27,6 +27,7 @@ enum class Capability : std::uint8_t {
   kPrefixes,          // A database may consist of several namespaces, and keys move between them.
   kBatchMarks,        // Messages between nodes carry the mark of their sender's last synced batch.
   kSystemWidePubSub,  // Messages name their writes and tenants, and regions share their counts.
+  kShards,            // A node may be several members of its ring.
 };
 
 // Returns the first format that has the capability.
@@ -43,6 +44,7 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kSystemWidePubSub:
     case Capability::kEarlyAnswers:
     case Capability::kPrefixes:
+    case Capability::kShards:
     case Capability::kBatchMarks: return 6;
   }
   return UINT8_MAX;  // No format has a number that is no capability.

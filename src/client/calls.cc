@@ -98,7 +98,8 @@ Calls::Calls(topology::Topology topology, RegionId region, std::size_t max_in_fl
              Contributor contributor)
     : topology_(std::move(topology)),
       region_(region),
-      table_(topology::PartitionTable::Build(topology_, region)),
+      table_(
+          topology::PartitionTable::Build(topology_, region).ByNode(*topology_.FindRegion(region))),
       anyone_(AllNodes(topology_, region)),
       max_in_flight_(max_in_flight),
       random_(random),

@@ -138,7 +138,7 @@ void Broadcasts::Send(Moment now, DependencyFinder::Outgoing outgoing) {
   }
   const std::uint64_t id = ++last_id_;
   timers_.Arm(now.monotonic + kPatience, id);
-  heard_.Note(outgoing.dependencies);
+  NoteHeard(outgoing.dependencies);
   const Bytes message = Pack(local::Notify{id, body, std::move(outgoing.dependencies)});
   for (const ProcessId process : Listeners()) {
     if (process != ring_.self()) turn_.Send(process, message);
@@ -186,7 +186,7 @@ bool Broadcasts::FollowPeer(Moment now, const local::Publication& publication) {
     until = std::max(until, {publication.start, verdict.missed_until});
   }
   const local::Dependencies& dependencies = publication.dependencies;
-  heard_.Note(dependencies);
+  NoteHeard(dependencies);
   const auto missed = missed_of_peers_.find(peer);
   if (missed == missed_of_peers_.end()) return verdict.is_new;
   if (dependencies.is_cumulative &&
@@ -196,7 +196,10 @@ bool Broadcasts::FollowPeer(Moment now, const local::Publication& publication) {
     return verdict.is_new;
   }
   const bool was_doubted = heard_.Doubts(peer);
-  if (!dependencies.placements.empty()) heard_.Doubt(peer);
+  if (!dependencies.placements.empty()) {
+    heard_.Doubt(peer);
+    TellOtherShards({.are_some_unknown = true});
+  }
   // Each beat repeats the request.
   if (was_doubted ? !publication.body : heard_.Doubts(peer))
     turn_.Send(peer, Pack(local::ResendRequest{peer, {}, missed->second.second}));
@@ -215,8 +218,28 @@ void Broadcasts::OnPublication(Moment now, local::Publication publication) {
 }
 
 void Broadcasts::Deliver(Moment now, local::Publication publication) {
-  heard_.Note(publication.dependencies);
+  NoteHeard(publication.dependencies);
   if (publication.body) TellOwnServer(now, {ring_.self(), 0}, *std::move(publication.body));
+}
+
+void Broadcasts::NoteHeard(const local::Dependencies& dependencies) {
+  heard_.Note(dependencies);
+  if (ring_.running_shards() == 1 || (dependencies.dots.empty() && dependencies.homes.empty()))
+    return;
+  TellOtherShards({dependencies});
+}
+
+// These leave before the notices of their turn, so they arrive before a subscriber's next request.
+void Broadcasts::TellOtherShards(const local::WritesHeard& heard) {
+  for (const NodeId member : ring_.Nodes()) {
+    if (ring_.IsLocal(member) && ring_.Process(member) != ring_.self())
+      turn_.Send(ring_.Process(member), Pack(heard));
+  }
+}
+
+void Broadcasts::OnWritesHeard(const local::WritesHeard& heard) {
+  heard_.Note(heard.dependencies);
+  if (heard.are_some_unknown) heard_.Doubt(ring_.self());
 }
 
 void Broadcasts::TellOfGap(ByteView notice) {
@@ -242,7 +265,16 @@ void Broadcasts::OnResendRequest(Moment now, ProcessId from, const local::Resend
   SendFound(now);
 }
 
+// When their number changes, other shards know what this node's clients have written and heard. The
+// clients may come here before this shard has the view that says so.
+void Broadcasts::FollowShards() {
+  const unsigned serving = ring_.serving_shards();
+  if (std::exchange(serving_shards_, serving) != serving || serving != ring_.region().shards)
+    heard_.Doubt(ring_.self());
+}
+
 void Broadcasts::FollowView(Moment) {
+  FollowShards();
   finder_.FollowView();
   held_.FollowView();
   own_.FollowView();
@@ -302,6 +334,7 @@ void Broadcasts::Take(ProcessId from, std::uint64_t id, Bytes answer) {
 void Broadcasts::Tick(Moment now) {
   publications_.Tick(now.monotonic);
   heard_.Tick(now.monotonic);
+  FollowShards();
   SendFound(now);
   held_.Tick(now);
   remote_.Tick(now.monotonic);

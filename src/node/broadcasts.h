@@ -6,7 +6,8 @@
 //
 // Who is suspected to be down is told, and not waited for.
 // At most once: who is down or late misses it, and nothing is kept for anybody. Messages of one
-// sender come in their order. Only nodes whose topology has a port for clients of Redis are told.
+// sender come in their order. Only nodes whose topology has a port for clients of Redis are told,
+// each in its first shard.
 // A message that names a namespace goes to other regions too (node/homes/publications.h). The parts
 // in node/pubsub let it follow its connection's writes, and count the subscribers there.
 
@@ -58,6 +59,7 @@ class Broadcasts final : public local::Part {
   void OnSeen(Moment now, NodeId from, const local::SeenAnswer& answer);
   void OnCounts(Moment now, const local::SubscriberCounts& counts);
   void OnResendRequest(Moment now, ProcessId from, const local::ResendRequest& request);
+  void OnWritesHeard(const local::WritesHeard& heard);
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
@@ -88,6 +90,10 @@ class Broadcasts final : public local::Part {
   void SendToPeers(const Bytes& message);
   // Takes what a node of this region has numbered, and returns whether it has a new body.
   bool FollowPeer(Moment now, const local::Publication& publication);
+  // Notes the writes here, and in the other shards of this node.
+  void NoteHeard(const local::Dependencies& dependencies);
+  void TellOtherShards(const local::WritesHeard& heard);
+  void FollowShards();
   void TellOfGap(ByteView notice);
   void TellOfLoss(Moment now);
   void TellOwnServer(Moment now, Asker asker, Bytes body);
@@ -107,8 +113,9 @@ class Broadcasts final : public local::Part {
   std::uint64_t last_id_ = 0;      // of broadcasts
   std::uint64_t last_notice_ = 0;  // never leaves this process
   std::map<std::uint64_t, Told> told_;
-  std::map<std::uint64_t, Asker> askers_;  // by notice
-  TimerQueue timers_;                      // of both, each by its number
+  std::map<std::uint64_t, Asker> askers_;             // by notice
+  TimerQueue timers_;                                 // of both, each by its number
+  unsigned serving_shards_ = ring_.serving_shards();  // This is as of the last view.
   bool has_untold_loss_ = false;
   Instant next_loss_notice_{};
   std::uint64_t dropped_ = 0;

@@ -238,8 +238,8 @@ void ClientService::BeginBatched(Moment now) {
 
 std::optional<api::ClientAnswer> ClientService::WhyNotServing() const {
   if (leaving_) return Refused(api::Status::kUnavailable, "shutting down; ask another node");
-  // While a change fills, who is to leave serves on.
-  const bool has_left = !ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging;
+  // While a change fills, who is to leave serves on. A shard that has left its node forwards.
+  const bool has_left = !ring_.HasOwnNode() && ring_.stage() != topology::Stage::kStaging;
   if (ring_.IsKnown() && !has_left) return std::nullopt;
   return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
 }

@@ -44,7 +44,7 @@ std::vector<std::string> UnheardNodes(const topology::Ring& ring, const auto& he
   std::vector<std::string> names;
   for (const topology::Node& node : ring.region().nodes) {
     const ProcessId process = ring.Process(node.id);
-    if (process != ring.self() && !heard.contains(process)) names.push_back(node.name);
+    if (!ring.IsLocal(node.id) && !heard.contains(process)) names.push_back(node.name);
   }
   return names;
 }

@@ -420,6 +420,7 @@ void RingNode::TellOfPeers() {
   constexpr const char* kSaid[] = {" is alive", " is suspect: silent, and no probe reached it",
                                    " is down", " has left"};
   for (const auto& [peer, state] : detector_.TakeChanges()) {
+    if (ring_.ShardOf(peer) != ring_.shard()) continue;
     const bool is_well = state == local::PeerState::kAlive || state == local::PeerState::kLeft;
     log_.Write(is_well ? Severity::kInfo : Severity::kWarning,
                ring_.topology().NameOf(ring_.Process(peer)) + kSaid[static_cast<int>(state)]);

@@ -109,6 +109,7 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](const local::SeenAnswer& m) { broadcasts_.OnSeen(now, {from.number}, m); },
       [=, this](const local::SubscriberCounts& m) { broadcasts_.OnCounts(now, m); },
       [=, this](const local::ResendRequest& m) { broadcasts_.OnResendRequest(now, from, m); },
+      [this](const local::WritesHeard& m) { broadcasts_.OnWritesHeard(m); },
       [=, this](const local::HomeRequest& m) { clients_.homes().OnRequest(now, from, m); },
       [=, this](local::HomeAnswer& m) { clients_.homes().OnAnswer(now, from, std::move(m)); },
       [=, this](const local::HomeLogMessage& m) { clients_.homes().logs().Receive(now, from, m); },

@@ -92,10 +92,12 @@ struct Call {
   Then after;                    // This is called when it would end, and may go on.
   std::vector<Call*> set_aside;  // These followers wait while it is routed again.
 
-  // These four are for homes.
+  // These five are for homes.
   bool is_blocked = false;  // It has found nothing at least once.
   Instant sent_at{};
-  std::uint64_t owed = 0;  // The node is to be told under this number what becomes of its reply.
+  std::uint8_t answering_shard = 0;
+  api::SettlePops
+      owed{};  // Unless its number is 0, the node is to be told what becomes of the reply.
   std::size_t least_room = 0;
 
   // For who runs it (redis/conversation).

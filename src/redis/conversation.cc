@@ -419,7 +419,7 @@ Bytes Conversation::TakeReplies(std::size_t bytes_max) {
 std::vector<api::SettlePops> Conversation::TakeDelivered() {
   std::vector<api::SettlePops> pops;
   std::erase_if(owed_, [&](const auto& one) {
-    if (one.first <= taken_bytes_) pops.push_back({one.second, true});
+    if (one.first <= taken_bytes_) pops.push_back({one.second.number, true, one.second.shard});
     return one.first <= taken_bytes_;
   });
   return pops;
@@ -427,10 +427,10 @@ std::vector<api::SettlePops> Conversation::TakeDelivered() {
 
 std::vector<api::SettlePops> Conversation::TakeUndelivered() {
   std::vector<api::SettlePops> pops;
-  for (const auto& [end, number] : std::exchange(owed_, {})) pops.push_back({number, false});
+  for (const auto& [end, owed] : std::exchange(owed_, {})) pops.push_back(owed);
   for (std::size_t place = 0; place < calls_.size(); ++place) {
     Call& call = calls_[place];
-    if (call.owed != 0) pops.push_back({std::exchange(call.owed, 0), false});
+    if (call.owed.number != 0) pops.push_back(std::exchange(call.owed, {}));
   }
   return pops;
 }
@@ -457,7 +457,7 @@ bool Conversation::ReplyInOrder(Moment now) {
   }
   ReportIfOverLimit(call, call.reply.bytes());
   if (!call.is_silent) call.reply.MoveTo(replies_);
-  if (call.owed != 0) owed_.emplace_back(taken_bytes_ + replies_.size(), call.owed);
+  if (call.owed.number != 0) owed_.emplace_back(taken_bytes_ + replies_.size(), call.owed);
   word_bytes_ -= call.word_bytes;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
   if (!call.heard.empty()) replies_.Push(std::move(call.heard));

@@ -233,7 +233,7 @@ class Conversation {
   std::size_t asked_ = 0;  // requests at the node
   ReplyQueue replies_;
   std::uint64_t taken_bytes_ = 0;  // So much of the replies has been taken since the start.
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> owed_;  // Each says where its reply ends.
+  std::vector<std::pair<std::uint64_t, api::SettlePops>> owed_;  // Each says where its reply ends.
   std::size_t waiting_bytes_ = 0;  // of answers, and of replies that wait for earlier ones
   std::size_t word_bytes_ = 0;     // of calls that are not done, and of their requests
   // The log of each home ended there after the last write. It is empty if the home has not told.

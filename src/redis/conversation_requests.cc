@@ -257,6 +257,7 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
   const bool is_read = ReadAnswer(call, place, *exchange, body, bytes);
   if (is_read) {
     client_.session.OnAnswer(call.session, call.answers[place].session);
+    call.answering_shard = exchange->shard.value_or(0);
     if (call.database.is_home) NoteLogEnd(call, place);
   }
   if (is_read && (BacksOff(call, place) || (call.pending[place].has_room && !Judge(call, place)))) {

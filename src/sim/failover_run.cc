@@ -29,6 +29,7 @@ ClusterOptions DrawClusterWithStandbys(Random& random, const RunOptions& run) {
   shape.n = std::min(shape.n, shape.nodes);
   shape.pair_n = std::min(shape.pair_n, shape.nodes);
   shape.partition_bits = 4;
+  if (run.shards) shape = Sharded(shape, random.Fork());
   ClusterOptions options;
   options.topology = MakeTopology(shape);
   options.origin = random.OneIn(4) ? Origin::kNew : Origin::kFinalized;

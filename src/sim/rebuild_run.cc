@@ -14,15 +14,16 @@ namespace {
 
 constexpr Duration kRebuildPoll = std::chrono::milliseconds(995);
 
-ClusterOptions DrawRebuiltCluster(Random& random, Plant plant) {
+ClusterOptions DrawRebuiltCluster(Random& random, const RunOptions& run) {
   TopologyShape shape = DrawShape(random);
   shape.regions = std::max<std::uint16_t>(shape.regions, 2);
+  if (run.shards) shape = Sharded(shape, random.Fork());
   ClusterOptions options;
   options.topology = MakeTopology(shape);
   options.topology.namespaces[1].write_level = topology::WriteLevel::kGlobalQuorum;
   options.origin = random.OneIn(2) ? Origin::kNew : Origin::kFinalized;
   options.folds = {random.OneIn(2) ? 2 : SIZE_MAX, 1};
-  options.plant = plant;
+  options.plant = run.plant;
   return options;
 }
 
@@ -39,7 +40,7 @@ class RebuildRun {
       : options_(options),
         random_(seed),
         trace_(options.show),
-        cluster_options_(DrawRebuiltCluster(random_, options.plant)),
+        cluster_options_(DrawRebuiltCluster(random_, options)),
         fault_options_(DrawFaultsBesideRebuilds(random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
         cluster_(cluster_options_, random_.Fork(), trace_, dots_),

@@ -15,7 +15,7 @@ namespace {
 constexpr Duration kReturnPoll = std::chrono::milliseconds(995);
 constexpr int kReturnsOfARun = 3;
 
-ClusterOptions DrawReturningCluster(Random& random, Plant plant) {
+ClusterOptions DrawReturningCluster(Random& random, const RunOptions& run) {
   TopologyShape shape = DrawShape(random);
   shape.regions = std::max<std::uint16_t>(shape.regions, 2);
   shape.nodes = random.OneIn(3) ? 1 : std::min<std::uint32_t>(shape.nodes, 5);
@@ -23,11 +23,12 @@ ClusterOptions DrawReturningCluster(Random& random, Plant plant) {
   shape.n = std::min(shape.n, shape.nodes);
   shape.pair_n = std::min(shape.pair_n, shape.nodes);
   shape.partition_bits = 4;
+  if (run.shards) shape = Sharded(shape, random.Fork());
   ClusterOptions options;
   options.topology = MakeTopology(shape);
   AddHome(options.topology, {1});
   options.origin = random.OneIn(2) ? Origin::kNew : Origin::kFinalized;
-  options.plant = plant;
+  options.plant = run.plant;
   return options;
 }
 
@@ -47,7 +48,7 @@ class ReturnRun {
       : options_(options),
         random_(seed),
         trace_(options.show),
-        cluster_options_(DrawReturningCluster(random_, options.plant)),
+        cluster_options_(DrawReturningCluster(random_, options)),
         fault_options_(DrawFaultsBesideReturns(random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
         cluster_(cluster_options_, random_.Fork(), trace_, dots_),

@@ -115,7 +115,12 @@ bool HasColdDisks(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing ? HashOf("is cold", seed) % 3 == 0 : plant == Plant::kHideMisses;
 }
 
+bool HasShards(const RunOptions& run) {
+  return run.shards || run.plant == Plant::kSettleAtFirstShard;
+}
+
 bool HasHome(std::uint64_t seed, Plant plant) {
+  if (plant == Plant::kSettleAtFirstShard) return true;
   if (plant != Plant::kNothing)
     return plant >= Plant::kForgetHomeReceipts && plant <= Plant::kHideGaps;
   return HashOf("has a home", seed) % 8 == 0 && !HasOldDisks(OriginOf(seed, plant));
@@ -157,6 +162,10 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   options.line_beat = std::chrono::milliseconds(200);
   TopologyShape shape = DrawShape(random);
   if (run.wide || plant == Plant::kClearEarly) shape = Widened(shape, Random(HashOf("wide", seed)));
+  if (HasShards(run)) {
+    shape = Sharded(shape, Random(HashOf("shards", seed)));
+    if (options.origin != Origin::kNew) options.origin = Origin::kFinalized;
+  }
   options.topology = MakeTopology(shape);
   if (HasFeed(seed, plant)) options.topology.namespaces[1].changes_s = 3600;
   if (run.homes.value_or(HasHome(seed, plant))) DrawHome(Random(HashOf("home", seed)), options);
@@ -187,11 +196,14 @@ Faults DrawFaultsFor(Plant plant, Random& random) {
 
 // From the seed, beside what all else is drawn from. A bug that shows only while partitions move
 // gets a run in which they do.
-MemberChanges DrawChangesOf(std::uint64_t seed, Plant plant) {
+MemberChanges DrawChangesOf(std::uint64_t seed, const RunOptions& run) {
+  const Plant plant = run.plant;
   Random random(HashOf("members", seed));
   MemberChanges changes = DrawMemberChanges(random);
   const bool needs_moves = plant == Plant::kCountOneLayout || plant == Plant::kClearEarly;
   if (needs_moves && !changes.is_on()) changes.every = seconds(2);
+  if (run.shards && !changes.is_on() && !random.OneIn(4)) changes.every = seconds(4);
+  changes.changes_shards = run.shards;
   return changes;
 }
 
@@ -219,7 +231,8 @@ std::string Describe(const topology::Topology& topology, const WorkloadOptions& 
   const topology::Placement& everywhere = topology.placements.front();
   const topology::Placement& pair = topology.placements[1];
   return std::to_string(topology.regions.size()) + " regions, " +
-         std::to_string(region.nodes.size()) + " nodes and " +
+         std::to_string(region.nodes.size()) + " nodes" +
+         (region.shards == 1 ? "" : " of " + std::to_string(region.shards) + " shards") + " and " +
          std::to_string(region.gateways.size()) + " gateways each, N " +
          std::to_string(everywhere.replicas.begin()->second) + " and " +
          std::to_string(pair.replicas.begin()->second) + ", " +
@@ -249,7 +262,7 @@ class Run {
       : options_(options),
         random_(seed),
         trace_(options.show),
-        member_changes_(DrawChangesOf(seed, options.plant)),
+        member_changes_(DrawChangesOf(seed, options)),
         link_rate_(DrawLinkRateOf(seed)),
         region_changes_(DrawRegionsOf(seed)),
         absence_(DrawAbsence(Random(HashOf("absence", seed)))),

@@ -34,6 +34,8 @@ struct RunOptions {
   std::optional<bool> homes = std::nullopt;
   // Regions have more nodes than a preference list names. Otherwise few runs do.
   bool wide = false;
+  // Nodes have several shards. In an ordinary run, their number changes too.
+  bool shards = false;
   // Whole regions lose their disks, in a run of its own kind (rebuild_run.h).
   bool rebuilds = false;
   // Whole regions stop, and return on their disks, on snapshots or on empty ones, in a run of its

@@ -168,6 +168,7 @@ Topology WithoutFormat3(Topology topology) {
   topology.redis_sharded = false;
   for (Region& region : topology.regions) {
     region.filled_from = {};
+    region.shards = 1;
     for (Node& node : region.nodes) node.sentinel = {};
   }
   for (Placement& placement : topology.placements) {

@@ -138,51 +138,62 @@ HolderList FallbacksOf(const Members& members, const HolderList& primaries,
   return fallbacks;
 }
 
-// `former` is null when there is nothing to stay close to.
-std::vector<PreferenceList> ListsOf(const Members& members, const Placement& placement,
-                                    std::uint32_t copies, std::uint32_t partitions,
-                                    const std::vector<PreferenceList>* former) {
+struct Shard {
+  unsigned number = 0;
+  unsigned count = 1;
+};
+
+// Fills in the lists of the shard's partitions. `former` is null when there is nothing to stay
+// close to.
+void AddListsOf(const Members& members, const Placement& placement, std::uint32_t copies,
+                Shard shard, const std::vector<PreferenceList>* former,
+                std::vector<PreferenceList>& lists) {
   MERIDIAN_CHECK(copies >= 1 && copies <= members.ids.size());
   const std::vector<Bounds> racks = RackBounds(members.holders, copies);
   std::vector<HolderList> preference;
   std::vector<HolderList> wish;
-  for (std::uint32_t p = 0; p < partitions; ++p) {
+  std::vector<std::uint16_t> partitions;
+  for (std::uint16_t p = 0; p < lists.size(); ++p) {
+    if (ShardOfPartition({p}, shard.count) != shard.number) continue;
+    partitions.push_back(p);
     preference.push_back(PreferenceOf(members, placement.id, p));
     wish.push_back(former != nullptr ? FormerPrimaries(members, (*former)[p])
-                                     : FirstChoice(members, racks, preference[p], copies));
+                                     : FirstChoice(members, racks, preference.back(), copies));
   }
+  if (partitions.empty()) return;
   std::vector<HolderList> primaries = Assign(members.holders, copies, wish, preference);
-  for (std::uint32_t p = 0; p < partitions; ++p) primaries[p] = KeepPlaces(primaries[p], wish[p]);
+  for (std::size_t p = 0; p < wish.size(); ++p) primaries[p] = KeepPlaces(primaries[p], wish[p]);
   const HolderList firsts = AssignFirsts(members.holders, primaries);
 
-  std::vector<PreferenceList> lists(partitions);
-  for (std::uint32_t p = 0; p < partitions; ++p) {
+  for (std::size_t p = 0; p < partitions.size(); ++p) {
     std::iter_swap(primaries[p].begin(), std::ranges::find(primaries[p], firsts[p]));
     SpreadOverRacks(members, primaries[p]);
-    lists[p].primaries = copies;
-    for (const std::uint32_t i : primaries[p]) lists[p].nodes.push_back(members.ids[i]);
-    for (const std::uint32_t i : FallbacksOf(members, primaries[p], preference[p])) {
-      lists[p].nodes.push_back(members.ids[i]);
+    PreferenceList& list = lists[partitions[p]];
+    list.primaries = copies;
+    for (const HolderList& part :
+         {primaries[p], FallbacksOf(members, primaries[p], preference[p])}) {
+      for (const std::uint32_t i : part)
+        list.nodes.push_back(MemberId(members.ids[i], shard.number));
     }
   }
-  return lists;
 }
 
 // With a fallback in each rack, a partition stays writable when one rack of three is left.
-void LimitFallbacksOf(const Members& members, PreferenceList& list) {
+void LimitFallbacksOf(const Members& members, unsigned shard, PreferenceList& list) {
   constexpr std::uint32_t kFallbacksMin = 3;
   const std::size_t kept = std::max(kFallbacksMin, list.primaries);
   if (list.nodes.size() <= list.primaries + kept) return;
   HolderList fallbacks;
   for (std::size_t k = list.primaries; k < list.nodes.size(); ++k) {
-    const auto found = std::ranges::lower_bound(members.ids, list.nodes[k]);
-    if (found == members.ids.end() || *found != list.nodes[k]) continue;
+    const NodeId node = shard == 0 ? list.nodes[k] : NodeOfMember(list.nodes[k]);
+    const auto found = std::ranges::lower_bound(members.ids, node);
+    if (found == members.ids.end() || *found != node) continue;
     fallbacks.push_back(static_cast<std::uint32_t>(found - members.ids.begin()));
   }
   SpreadOverRacks(members, fallbacks);
   fallbacks.resize(std::min(kept, fallbacks.size()));
   list.nodes = list.Primaries();
-  for (const std::uint32_t i : fallbacks) list.nodes.push_back(members.ids[i]);
+  for (const std::uint32_t i : fallbacks) list.nodes.push_back(MemberId(members.ids[i], shard));
 }
 
 }  // namespace
@@ -216,23 +227,51 @@ PartitionTable PartitionTable::Build(const Topology& topology, RegionId region,
           found != previous->lists_.end() && found->second.size() == topology.partitions();
       if (fits) former = &found->second;
     }
-    table.lists_.emplace(
-        placement.id, ListsOf(members, placement, copies->second, topology.partitions(), former));
+    std::vector<PreferenceList>& lists = table.lists_[placement.id];
+    lists.resize(topology.partitions());
+    for (unsigned shard = 0; shard < here->shards; ++shard)
+      AddListsOf(members, placement, copies->second, {shard, here->shards}, former, lists);
   }
   return table;
+}
+
+PartitionTable PartitionTable::ByNode(const Region& region) const {
+  PartitionTable table = *this;
+  for (auto& [placement, lists] : table.lists_) {
+    for (PreferenceList& list : lists) {
+      for (NodeId& member : list.nodes) {
+        if (const Node* const node = region.NodeOf(member)) member = node->id;
+      }
+    }
+  }
+  return table;
+}
+
+Tables NextTables(const Topology& present, const Tables& tables, const Topology& next) {
+  Tables built;
+  for (const Region& region : next.regions) {
+    const Region* const was = present.FindRegion(region.id);
+    const auto table = tables.find(region.id);
+    const bool is_new = was == nullptr || table == tables.end();
+    const PartitionTable before = is_new ? PartitionTable() : table->second.ByNode(*was);
+    built.emplace(region.id, PartitionTable::Build(next, region.id, &before));
+  }
+  return built;
 }
 
 void PartitionTable::LimitFallbacks(const Region& region) {
   const Members members = MembersOf(region);
   for (auto& [placement, lists] : lists_) {
-    for (PreferenceList& list : lists) LimitFallbacksOf(members, list);
+    for (std::uint16_t p = 0; p < lists.size(); ++p)
+      LimitFallbacksOf(members, ShardOfPartition({p}, region.shards), lists[p]);
   }
 }
 
 // The lists of one placement are equally long.
 bool PartitionTable::HasShortLists(const Region& region) const {
-  const auto members =
-      std::ranges::count_if(region.nodes, [](const Node& node) { return node.weight > 0; });
+  const auto members = region.shards * std::ranges::count_if(region.nodes, [](const Node& node) {
+                         return node.weight > 0;
+                       });
   return std::ranges::any_of(lists_, [&](const auto& lists) {
     return !lists.second.empty() && std::ssize(lists.second.front().nodes) < members;
   });

@@ -9,6 +9,9 @@
 // stand in min(N, racks) racks; a table made from a previous one moves no more partitions than
 // balance asks for; a node of weight 0 is in no list. Pure: the same topology (and previous table)
 // gives the same table on every process.
+//
+// The lists name members. With several shards the rules hold for each shard's partitions, and a
+// partition stays on its nodes when the number of shards changes, as far as balance allows.
 
 #pragma once
 
@@ -39,10 +42,13 @@ struct PreferenceList {
 
 class PartitionTable {
  public:
-  // `previous` is the table of the epoch before, or null for a new system. A placement without
-  // this region has no lists. Requires a valid topology that has `region`.
+  // `previous` is the table of the epoch before, by node, or null for a new system. A placement
+  // without this region has no lists. Requires a valid topology that has `region`.
   static PartitionTable Build(const Topology& topology, RegionId region,
                               const PartitionTable* previous = nullptr);
+
+  // Returns the same table with nodes in place of their shards. `region` is the one it is for.
+  PartitionTable ByNode(const Region& region) const;
 
   // Null when this region does not hold the placement.
   const PreferenceList* ListOf(PlacementId placement, PartitionId partition) const;
@@ -57,7 +63,7 @@ class PartitionTable {
 
   // Shortens each list to three fallbacks, or N if that is more, from as many racks as possible.
   void LimitFallbacks(const Region& region);
-  // Whether some list lacks a node of the region whose weight is not 0.
+  // Whether some list lacks a member of the region whose weight is not 0.
   bool HasShortLists(const Region& region) const;
 
   void Drop(PlacementId placement) { lists_.erase(placement); }
@@ -81,5 +87,8 @@ bool operator==(const PreferenceList& a, const PreferenceList& b);
 
 // The table of every region of a topology.
 using Tables = std::map<RegionId, PartitionTable>;
+
+// Returns the tables of `next` that stay as close as they can to those of `present`.
+Tables NextTables(const Topology& present, const Tables& tables, const Topology& next);
 
 }  // namespace meridian::topology

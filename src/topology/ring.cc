@@ -5,17 +5,23 @@
 
 namespace meridian::topology {
 
-Ring::Ring(Topology topology, ProcessId self) : self_(self), view_(1) {
-  now_.topology = std::move(topology);
+Ring::Ring(ProcessId self, Topology topology)
+    : self_(self), now_{std::move(topology), {}}, routing_(now_.topology) {
+  if (self.role != Role::kNode) return;
+  const Region* const region = now_.topology.FindRegion(self.region);
+  const Node* const node = region == nullptr ? nullptr : region->NodeOf({self.number});
+  own_node_ = node == nullptr ? NodeId{self.number} : node->id;
+  if (own_node_.value != self.number) shard_ = ShardOfMember({self.number});
+}
+
+Ring::Ring(Topology topology, ProcessId self) : Ring(self, std::move(topology)) {
+  view_ = 1;
   now_.table = PartitionTable::Build(now_.topology, self.region);
-  routing_ = KeyRouting(now_.topology);
   IndexNodes();
 }
 
 Ring Ring::Unknown(Topology topology, ProcessId self) {
-  Ring ring(self);
-  ring.now_.topology = std::move(topology);
-  ring.routing_ = KeyRouting(ring.now_.topology);
+  Ring ring(self, std::move(topology));
   ring.IndexNodes();
   return ring;
 }
@@ -67,18 +73,29 @@ std::vector<crdt::PartitionKey> Ring::Partitions() const {
 void Ring::IndexNodes() {
   if (now_.topology.FindRegion(self_.region) == nullptr) return;
   std::set<NodeId> nodes;
-  for (const Node& node : region().nodes) nodes.insert(node.id);
+  for (const NodeId member : region().Members()) nodes.insert(member);
+  serving_shards_ = running_shards_ = region().shards;
   const Region* former = former_ ? former_->topology.FindRegion(self_.region) : nullptr;
   if (former != nullptr) {
-    for (const Node& node : former->nodes) nodes.insert(node.id);
+    for (const NodeId member : former->Members()) nodes.insert(member);
+    running_shards_ = std::max(running_shards_, former->shards);
+    if (stage_ == Stage::kStaging) serving_shards_ = former->shards;
   }
   nodes_.assign(nodes.begin(), nodes.end());
   has_short_lists_ = now_.table.HasShortLists(region());
 }
 
 bool Ring::HasNode(NodeId node) const {
-  const auto& nodes = region().nodes;
-  return std::ranges::find(nodes, node, &Node::id) != nodes.end();
+  return region().HasMember(node);
+}
+
+std::vector<std::string> Ring::NamesOf(const std::vector<NodeId>& members) const {
+  std::vector<std::string> names;
+  for (const NodeId member : members) {
+    std::string name = now_.topology.NameOf(Process(NodeOf(member)));
+    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
+  }
+  return names;
 }
 
 }  // namespace meridian::topology

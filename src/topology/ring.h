@@ -4,6 +4,8 @@
 //     staging         reads: the former primaries   writes: W of the former and W of the new ones
 //     transitional    reads: the new primaries      writes: W of each, likewise
 //
+// Here a node is a member of the ring, which is one shard of a node of the topology.
+//
 // Everyone in src/local is handed a const reference; the machine that owns it adopts each new view
 // (topology/view.h) and then tells those who keep something that was made from the ring.
 
@@ -118,6 +120,28 @@ class Ring {
   // Whether the present topology has this process.
   bool HasSelf() const { return self_.role == Role::kGateway || HasNode({self_.number}); }
   bool HasNode(NodeId node) const;
+  // Whether it has the node that runs this shard, perhaps with too few shards for it.
+  bool HasOwnNode() const { return self_.role == Role::kGateway || HasNode(own_node_); }
+
+  // This process's shard. A gateway has 0.
+  unsigned shard() const { return shard_; }
+  // So many shards of each node serve reads.
+  unsigned serving_shards() const { return serving_shards_; }
+  // So many have to run, which includes those that are filled or that hand their rows on.
+  unsigned running_shards() const { return running_shards_; }
+  // These two split the id of one of Nodes.
+  NodeId NodeOf(NodeId member) const { return running_shards_ > 1 ? NodeOfMember(member) : member; }
+  unsigned ShardOf(NodeId member) const { return running_shards_ > 1 ? ShardOfMember(member) : 0; }
+  // Whether the member is a shard of this process's own node.
+  bool IsLocal(NodeId member) const { return NodeOf(member) == own_node_; }
+  // Returns the present topology or the former one if it has the process, or else null.
+  const Topology* TopologyWith(ProcessId process) const {
+    if (now_.topology.Has(process)) return &now_.topology;
+    return former_ && former_->topology.Has(process) ? &former_->topology : nullptr;
+  }
+  // Returns the names of the nodes that run these members, each once.
+  std::vector<std::string> NamesOf(const std::vector<NodeId>& members) const;
+
   // Whether garbage collection goes on without the node (local/collection/dead_nodes.h).
   bool IsLeftOut(NodeId node) const { return std::ranges::binary_search(left_out_, node); }
   // See View::lists_since.
@@ -130,9 +154,13 @@ class Ring {
   static bool IsPrimary(const PreferenceList* list, NodeId node) {
     return list != nullptr && list->IsPrimary(node);
   }
-  explicit Ring(ProcessId self) : self_(self) {}
+  Ring(ProcessId self, Topology topology);
 
   ProcessId self_;
+  NodeId own_node_;  // A gateway has 0.
+  unsigned shard_ = 0;
+  unsigned serving_shards_ = 1;
+  unsigned running_shards_ = 1;
   std::uint64_t view_ = 0;
   Stage stage_ = Stage::kStable;
   Format format_ = kOldestFormat;

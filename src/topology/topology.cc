@@ -25,6 +25,25 @@ Address Listening(const Address& address) {
           address.listen_port == 0 ? address.port : address.listen_port};
 }
 
+std::vector<NodeId> Region::Members() const {
+  std::vector<NodeId> members;
+  members.reserve(nodes.size() * shards);
+  for (unsigned shard = 0; shard < shards; ++shard) {
+    for (const Node& node : nodes) members.push_back(MemberId(node.id, shard));
+  }
+  return members;
+}
+
+bool Region::HasMember(NodeId member) const {
+  const Node* const node = NodeOf(member);
+  return node != nullptr && (node->id == member || ShardOfMember(member) < shards);
+}
+
+const Node* Region::NodeOf(NodeId member) const {
+  const bool may_be_shard = AllowsShards() && ShardOfMember(member) < kShardsMax;
+  return Find(nodes, &Node::id, may_be_shard ? NodeOfMember(member) : member);
+}
+
 std::map<RegionId, std::uint32_t> Placement::Staying() const {
   std::map<RegionId, std::uint32_t> staying = replicas;
   staying.erase(leaving);
@@ -116,14 +135,14 @@ bool Topology::Has(ProcessId process) const {
   const Region* const region = FindRegion(process.region);
   if (region == nullptr) return false;
   return process.role == Role::kNode
-             ? std::ranges::count(region->nodes, NodeId{process.number}, &Node::id) != 0
+             ? region->HasMember({process.number})
              : std::ranges::count(region->gateways, process.number, &Gateway::id) != 0;
 }
 
 std::string Topology::NameOf(ProcessId process) const {
   if (const Region* region = FindRegion(process.region)) {
     if (process.role == Role::kNode) {
-      const Node* node = Find(region->nodes, &Node::id, NodeId{process.number});
+      const Node* node = region->NodeOf({process.number});
       if (node != nullptr) return node->name;
     } else {
       const Gateway* gateway = Find(region->gateways, &Gateway::id, process.number);
@@ -150,6 +169,10 @@ bool Topology::HasDiscovery() const {
   return redis_sharded || std::ranges::any_of(regions, [&](const Region& region) {
            return std::ranges::any_of(region.nodes, has_sentinel);
          });
+}
+
+bool Topology::HasShards() const {
+  return std::ranges::any_of(regions, [](const Region& region) { return region.shards != 1; });
 }
 
 bool Topology::HasCaches() const {

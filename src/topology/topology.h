@@ -26,6 +26,7 @@
 #include "base/codec.h"
 #include "base/host_port.h"
 #include "base/ids.h"
+#include "base/shards.h"
 #include "crdt/policy.h"
 
 namespace meridian::topology {
@@ -107,6 +108,14 @@ struct Region {
   std::vector<Gateway> gateways;  // ascending id
   bool away = false;          // the others collect without waiting for it, until it has caught up
   RegionId filled_from = {};  // While it joins, it prefers this source to the nearest one.
+  std::uint32_t shards = 1;   // Each of its nodes has so many (base/shards.h).
+
+  // Returns the ids of all shards of all nodes, ascending.
+  std::vector<NodeId> Members() const;
+  bool HasMember(NodeId member) const;
+  // Returns the node that runs this member, or that would with more shards, or else null.
+  const Node* NodeOf(NodeId member) const;
+  bool AllowsShards() const { return nodes.empty() || nodes.back().id.value <= kShardedNodeIdMax; }
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -349,7 +358,8 @@ struct Topology {
   const Namespace* FindNamespace(const std::string& name) const;
   // Whether a write there is acknowledged when it is durable only; of an unknown one, it is.
   bool Syncs(NamespaceId id) const;
-  // "us-east-1", "eu-west-gw-1"; "2.7" for a process that the topology does not have.
+  // "us-east-1", "eu-west-gw-1"; "2.7" for a process that the topology does not have. A shard has
+  // the name of its node.
   std::string NameOf(ProcessId process) const;
   // Returns the placement of the namespace if that is a home, or else null.
   const Placement* HomeOf(const Namespace& space) const;
@@ -373,6 +383,8 @@ struct Topology {
   bool HasMerging() const;
   // Whether it has prefixes, or keys have ever moved. Those came with release 0.6 too.
   bool HasKeyRoutes() const;
+  // Whether the nodes of any region have several shards. They are of release 0.6 as well.
+  bool HasShards() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -384,16 +396,18 @@ struct Topology {
     constexpr unsigned kOfReadLevels = 1U << 12;
     constexpr unsigned kOfMerging = 1U << 13;
     constexpr unsigned kOfKeyRoutes = 1U << 14;
+    constexpr unsigned kOfShards = 1U << 15;
     unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) +
                     (HasLinkSettings() ? kOfLinks : 0U) + (HasCaches() ? kOfCaches : 0U) +
                     (HasDiscovery() ? kOfDiscovery : 0U) + (HasReadLevels() ? kOfReadLevels : 0U) +
-                    (HasMerging() ? kOfMerging : 0U) + (HasKeyRoutes() ? kOfKeyRoutes : 0U);
+                    (HasMerging() ? kOfMerging : 0U) + (HasKeyRoutes() ? kOfKeyRoutes : 0U) +
+                    (HasShards() ? kOfShards : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfKeyRoutes, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits, "too many partitions");
     if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
     if ((bits & kOfLinks) != 0) SerializeLinks(archive);
     if ((bits & kOfCaches) != 0) SerializeCaches(archive);
@@ -401,11 +415,21 @@ struct Topology {
     if ((bits & kOfReadLevels) != 0) SerializeReadLevels(archive);
     if ((bits & kOfMerging) != 0) SerializeMerging(archive);
     if ((bits & kOfKeyRoutes) != 0) SerializeKeyRoutes(archive);
+    if ((bits & kOfShards) != 0) SerializeShards(archive);
   }
 
  private:
   // Whether each key of each database has one namespace, before and after a move.
   bool HasSoundKeyRoutes() const;
+  template <class Archive>
+  void SerializeShards(Archive& archive) {
+    for (Region& region : regions) {
+      archive(region.shards);
+      const bool fits = region.shards != 0 && region.shards <= kShardsMax && region.AllowsShards();
+      codec::Require(region.shards == 1 || fits, "a number of shards that cannot be");
+    }
+    codec::Require(HasShards(), "a mark without fields");
+  }
   template <class Archive>
   void SerializeKeyRoutes(Archive& archive) {
     for (Namespace& space : namespaces) archive(space.prefixes, space.is_leaving);

@@ -8,6 +8,7 @@
 #include "topology/key_moves.h"
 #include "topology/links.h"
 #include "topology/merge_settings.h"
+#include "topology/shard_settings.h"
 #include "topology/shared_hosts.h"
 #include "topology/size_settings.h"
 
@@ -50,6 +51,7 @@ void CompareLists(const std::string& kind, const std::vector<Item>& before,
 }
 
 void CompareNodes(const Region& before, const Region& after, TopologyPlan& plan) {
+  CompareShards(before, after, plan);
   CompareLists("node", before.nodes, after.nodes, plan, [&](const Node& was, const Node& is) {
     if (was.weight != is.weight) {
       plan.changes.push_back("node " + is.name + " has weight " + std::to_string(is.weight) +
@@ -496,9 +498,10 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   CompareKeyRoutes(present, next, plan);
 }
 
-// Whose copies of one partition go to whom, in the order of the lists.
+// Whose copies of one partition go to whom, in the order of the lists. If it changes its shard, the
+// nodes that keep it copy it too.
 void AddMoves(crdt::PartitionKey key, const PreferenceList* before, const PreferenceList* after,
-              std::vector<Move>& moves) {
+              bool changes_shard, std::vector<Move>& moves) {
   std::vector<NodeId> leaving;
   std::vector<NodeId> coming;
   const std::vector<NodeId> none;
@@ -511,6 +514,9 @@ void AddMoves(crdt::PartitionKey key, const PreferenceList* before, const Prefer
     }
     return those;
   };
+  for (const NodeId node : is) {
+    if (changes_shard && std::ranges::count(was, node) != 0) moves.push_back({key, node, node});
+  }
   leaving = missing(was, is);
   coming = missing(is, was);
   for (std::size_t i = 0; i < std::max(leaving.size(), coming.size()); ++i) {
@@ -529,7 +535,8 @@ std::size_t RacksOf(const Region& region) {
 
 class RegionPlanner {
  public:
-  RegionPlanner(const Topology& next, const Region* was, const Region& is) : next_(next), is_(is) {
+  RegionPlanner(const Topology& next, const Region* was, const Region& is)
+      : next_(next), is_(is), shards_before_(was == nullptr ? is.shards : was->shards) {
     plan_.id = is.id;
     plan_.name = is.name;
     plan_.racks_before = was == nullptr ? 0 : RacksOf(*was);
@@ -547,13 +554,12 @@ class RegionPlanner {
     }
   }
 
-  RegionPlan Plan(const PartitionTable* before, const PartitionTable& after,
+  RegionPlan Plan(const PartitionTable& before, const PartitionTable& after,
                   const std::set<PlacementId>& placements) {
     for (const PlacementId placement : placements) {
       for (std::uint32_t p = 0; p < next_.partitions(); ++p) {
         const crdt::PartitionKey key{placement, {static_cast<std::uint16_t>(p)}};
-        Add(key, before == nullptr ? nullptr : before->ListOf(placement, key.partition),
-            after.ListOf(placement, key.partition));
+        Add(key, before.ListOf(placement, key.partition), after.ListOf(placement, key.partition));
       }
     }
     std::uint64_t weights = 0;
@@ -570,7 +576,10 @@ class RegionPlanner {
 
  private:
   void Add(crdt::PartitionKey key, const PreferenceList* before, const PreferenceList* after) {
-    AddMoves(key, before, after, plan_.moves);
+    AddMoves(key, before, after,
+             ShardOfPartition(key.partition, shards_before_) !=
+                 ShardOfPartition(key.partition, is_.shards),
+             plan_.moves);
     if (before != nullptr) {
       for (const NodeId node : before->Primaries()) ++shares_[node].before;
       if (IsBadlySpread(*before, racks_before_)) ++plan_.badly_spread_before;
@@ -590,6 +599,7 @@ class RegionPlanner {
 
   const Topology& next_;
   const Region& is_;
+  const unsigned shards_before_;
   RegionPlan plan_;
   std::map<NodeId, NodeShare> shares_;
   std::map<NodeId, std::string> racks_before_;
@@ -686,12 +696,15 @@ TopologyPlan PlanChange(const Topology& present, const Tables& tables, const Top
   std::set<PlacementId> placements;
   for (const Placement& placement : present.placements) placements.insert(placement.id);
   for (const Placement& placement : next.placements) placements.insert(placement.id);
+  const Tables next_tables = NextTables(present, tables, next);
   for (const Region& region : next.regions) {
+    const Region* const was = present.FindRegion(region.id);
     const auto table = tables.find(region.id);
-    const PartitionTable* before = table == tables.end() ? nullptr : &table->second;
-    const PartitionTable after = PartitionTable::Build(next, region.id, before);
-    RegionPlanner planner(next, present.FindRegion(region.id), region);
-    plan.regions.push_back(planner.Plan(before, after, placements));
+    const PartitionTable before =
+        was == nullptr || table == tables.end() ? PartitionTable() : table->second.ByNode(*was);
+    RegionPlanner planner(next, was, region);
+    plan.regions.push_back(
+        planner.Plan(before, next_tables.at(region.id).ByNode(region), placements));
     AddRisksAndNotes(plan.regions.back(), next, plan);
     NoteFewPartitions(region, next, plan.notes);
     RefuseTwoAtOnce(present, plan.regions.back(), plan);

@@ -25,7 +25,7 @@
 
 namespace meridian::topology {
 
-// One copy of one partition that one node is to get.
+// One copy of one partition that one node is to get. It may go to another shard of the same node.
 struct Move {
   crdt::PartitionKey key;
   NodeId from;  // who gives its copy up; 0: nobody does, there is to be one copy more

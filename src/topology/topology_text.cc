@@ -16,6 +16,7 @@
 #include "topology/link_settings.h"
 #include "topology/merge_settings.h"
 #include "topology/prefix_settings.h"
+#include "topology/shard_settings.h"
 #include "topology/size_settings.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
@@ -37,7 +38,6 @@ constexpr NumberRange kCopies{1, 32};
 constexpr NumberRange kKeyBytes{1, kLargestKeyBytes};
 constexpr NumberRange kValueBytes{1, kLargestValueBytes};
 constexpr std::size_t kRegionsMax = 32;
-constexpr std::size_t kRegionNodesMax = 512;
 constexpr std::size_t kNodesMax = 2048;  // in all regions together
 constexpr std::size_t kGatewaysMax = 64;
 constexpr std::size_t kPlacementsMax = 64;
@@ -165,19 +165,21 @@ class Reader {
     if (map.Find("state") != nullptr) with_state_.insert(region.id);
     if (map.Find("away") != nullptr) with_away_.insert(region.id);
     const std::size_t before = nodes_;
-    for (const YamlEntry& each : map.Entries("nodes", true, kRegionNodesMax)) {
+    for (const YamlEntry& each : map.Entries("nodes", true, kRegionMembersMax)) {
       region.nodes.push_back(ReadNode(each, region.name));
-      ++nodes_;
     }
+    SortById(region.nodes);
+    ReadShards(map, region);
+    nodes_ += region.nodes.size() * region.shards;
     if (before <= kNodesMax && nodes_ > kNodesMax) {
       map.Complain(map.LineOf("nodes"), "with these the system has " + std::to_string(nodes_) +
-                                            " nodes; at most " + std::to_string(kNodesMax) +
+                                            (region.shards == 1 ? " nodes" : " shards") +
+                                            "; at most " + std::to_string(kNodesMax) +
                                             " are supported");
     }
     for (const YamlEntry& each : map.Entries("gateways", false, kGatewaysMax)) {
       region.gateways.push_back(ReadGateway(each, region.name));
     }
-    SortById(region.nodes);
     SortById(region.gateways);
     topology_.regions.push_back(std::move(region));
   }

@@ -99,6 +99,7 @@ std::string RegionText(const Topology& topology, const Region& region, FileUse u
   if (const Region* const source = topology.FindRegion(region.filled_from)) {
     text += "    filled_from: " + source->name + '\n';
   }
+  if (region.shards != 1) text += "    shards: " + Text(region.shards) + '\n';
   text += "    nodes:\n";
   for (const Node& node : region.nodes) {
     text += "      " + node.name + ": {id: " + Text(node.id.value) +

@@ -100,10 +100,9 @@ const Layout& ServingLayout(const View& view) {
 
 // Nodes that were not there before: they vote from the next change on, so they must be.
 bool AnyComes(const Layout& next, const Layout& serving, RegionId region) {
-  const std::vector<Node>& before = serving.topology.FindRegion(region)->nodes;
-  return std::ranges::any_of(next.topology.FindRegion(region)->nodes, [&](const Node& node) {
-    return std::ranges::find(before, node.id, &Node::id) == before.end();
-  });
+  const Region& before = *serving.topology.FindRegion(region);
+  return std::ranges::any_of(next.topology.FindRegion(region)->Members(),
+                             [&](NodeId member) { return !before.HasMember(member); });
 }
 
 // Regions that came with the change, their links, and what regions hold since.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "base/peer_clock.h"
 
@@ -73,7 +74,9 @@ nlohmann::json ClockWatch::Json(Moment now, const topology::Topology& topology) 
 
 void ClockWatch::AddMetrics(Moment now, const topology::Topology& topology,
                             api::Report& report) const {
+  std::set<std::string> shown;  // The shards of a node have one clock.
   for (const auto& [node, offset] : Nodes(now)) {
+    if (!shown.insert(topology.NameOf(node)).second) continue;
     report.Seconds("node_clock_offset_seconds",
                    "How far a node's clock is surely ahead of this one; negative if behind.",
                    offset.Proven(), {{"peer", topology.NameOf(node)}});

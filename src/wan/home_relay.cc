@@ -38,7 +38,7 @@ void HomeRelay::DeliverAnswer(const local::HomeAnswer& answer) {
   const NodeId node{answer.asker.number};
   if (answer.asker != ring_.Process(node) || std::ranges::count(ring_.Nodes(), node) == 0) return;
   const NodeId to = answer.hold.empty() ? node : answer.hold.node;
-  if (ring_.HasNode(to)) turn_.Send(ring_.Process(to), local::Pack(answer));
+  if (ring_.HasNode(ring_.NodeOf(to))) turn_.Send(ring_.Process(to), local::Pack(answer));
 }
 
 void HomeRelay::SendLog(Moment now, local::HomeLogMessage message) {

@@ -23,7 +23,7 @@ Result<io::PeerFrame> DecodePeers(ByteView bytes) {
 // Compressed, if one of the bodies is large.
 Bytes EncodePeers(const io::PeerFrame& frame) {
   return io::EncodePeerFrame(frame.system, frame.view, frame.from, frame.bodies,
-                             {frame.speaks, kNewestProtocol}, frame.mark);
+                             {frame.speaks, kNewestProtocol}, frame.mark, frame.shard);
 }
 
 template <FrameKind kKind>

@@ -58,6 +58,48 @@ TEST_F(ZmqRingTest, MessagesOfOneTurnArriveInOrderInOneFrame) {
   EXPECT_EQ(two->counters().frames_received, 1U);
 }
 
+TEST_F(ZmqRingTest, EachShardGetsItsOwnMessagesThroughOnePort) {
+  const auto shard_of = [](ProcessId node, unsigned shard) {
+    return NodeProcess(node.region, MemberId({node.number}, shard));
+  };
+  std::vector<Message> passed;
+  std::vector<Message> at_second;
+  const auto sender = Open(
+      {.self = shard_of(kOne, 1),
+       .peers = {{kTwo, kTwoAddress}},
+       .shard = 1,
+       .shards = 2,
+       .pass_message = [&](unsigned, Message message) { passed.push_back(std::move(message)); }},
+      at_one_);
+  const auto second =
+      Open({.self = shard_of(kTwo, 1), .peers = {{kOne, kOneAddress}}, .shard = 1, .shards = 2},
+           at_second);
+  const auto first = Open({.self = kTwo,
+                           .bind = kTwoAddress,
+                           .peers = {{kOne, kOneAddress}},
+                           .shards = 2,
+                           .pass_frame =
+                               [&](unsigned, const zmq::message_t& frame, const std::string& user) {
+                                 second->TakeFrame(frame.to_string_view(), user);
+                               }},
+                          at_two_);
+  sender->Send({.to = shard_of(kTwo, 1), .body = "a", .mark = 7});
+  sender->Send({.to = kTwo, .body = "b"});
+  sender->Send({.to = shard_of(kTwo, 1), .body = "c"});
+  sender->Send({.to = shard_of(kTwo, 2), .body = "for nobody"});
+  sender->Send({.to = kOne, .body = "for the own node"});
+  sender->Flush();
+  ASSERT_TRUE(RunUntil([&] { return at_second.size() == 2 && at_two_.size() == 1; }));
+  EXPECT_EQ(at_second[0].body + at_two_[0].body + at_second[1].body, "abc");
+  EXPECT_EQ(at_second[0].from, shard_of(kOne, 1));
+  EXPECT_EQ(at_second[0].to, shard_of(kTwo, 1));
+  EXPECT_EQ(at_second[0].mark, 7U);
+  EXPECT_EQ(at_two_[0].mark, 0U);
+  EXPECT_EQ(passed.size(), 1U);
+  EXPECT_EQ(sender->counters().frames_sent, 2U);
+  EXPECT_EQ(sender->counters().messages_dropped, 1U);
+}
+
 TEST_F(ZmqRingTest, AMessageThatMayWaitSharesTheNextFrame) {
   const auto one = Open({.self = kOne,
                          .bind = kOneAddress,

@@ -14,15 +14,10 @@ namespace {
 
 // While partitions move, `present` has the tables from before the change. The deciding region has
 // built the next ones from these in the same way.
-topology::Layout LayoutAfter(topology::Topology next, const topology::Tables& present) {
+topology::Layout LayoutAfter(topology::Topology next, const topology::Layout& present) {
   topology::Layout layout{std::move(next), {}, {}};
   layout.text = topology::WriteTopology(layout.topology);
-  for (const topology::Region& region : layout.topology.regions) {
-    const auto before = present.find(region.id);
-    layout.tables.emplace(region.id, topology::PartitionTable::Build(
-                                         layout.topology, region.id,
-                                         before == present.end() ? nullptr : &before->second));
-  }
+  layout.tables = NextTables(present.topology, present.tables, layout.topology);
   return layout;
 }
 
@@ -45,7 +40,7 @@ bool AllRegionsAnswer(const topology::Topology& topology) {
 api::RestoredLayout LayoutForRestore(const topology::Topology& file, const api::SavedRegion& backup,
                                      Format backup_format) {
   if (const auto told = AskAllRegions(file).newest)
-    return {LayoutAfter(told->topology, told->serving.tables), told->format, true};
+    return {LayoutAfter(told->topology, told->serving), told->format, true};
   return {LayoutAfter(WithSavedMoves(api::TopologyFromNothing(file, backup), backup), {}),
           backup_format, false};
 }

@@ -10,21 +10,21 @@
 
 #pragma once
 
-#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <memory>
 #include <thread>
 #include <vector>
 
-#include "base/byte_budget.h"
-#include "io/loop/transport.h"
+#include "io/loop/request_relay.h"
 
 namespace meridian::io {
 
-using SharedByteBudget = BasicByteBudget<std::atomic<std::size_t>>;
-
 class ConnectionLoops {
  public:
+  // Returns what a connection loop calls instead of `to_home`, which may send requests elsewhere.
+  using Routing =
+      std::function<ServeExchange(boost::asio::io_context& loop, ServeExchange to_home)>;
+
   // Requests that are on their way to the home loop are refused beyond `queued_bytes_max`.
   ConnectionLoops(boost::asio::io_context& home, unsigned threads,
                   std::size_t queued_bytes_max = std::size_t{64} << 20);
@@ -42,18 +42,19 @@ class ConnectionLoops {
   // `index`.
   ServeExchange ServeFrom(std::size_t index, ServeExchange serve);
 
+  // Call this before ServeFrom.
+  void RouteBy(Routing routing) { routing_ = std::move(routing); }
+
   void Start();
   // Returns once no handler runs on any of the threads.
   void Stop();
 
  private:
-  class Relay;
-
   boost::asio::io_context& home_;
-  // Handlers that are left in the home loop hold shares of it, and outlive this object.
   const std::shared_ptr<SharedByteBudget> queued_bytes_;
   std::vector<std::unique_ptr<boost::asio::io_context>> loops_;
-  std::vector<std::unique_ptr<Relay>> relays_;
+  std::vector<std::unique_ptr<RequestRelay>> relays_;
+  Routing routing_;
   std::vector<std::thread> threads_;
 };
 

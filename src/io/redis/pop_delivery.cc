@@ -56,14 +56,15 @@ void TellOfPopsUnlessReset(const std::shared_ptr<RedisLoop>& loop, tcp::socket& 
     const std::shared_ptr<RedisLoop> alive = weak.lock();
     if (!alive) return;
     const bool is_delivered = !WasReset(*duplicate);
-    for (const api::SettlePops& pops : written) TellOfPops(alive, {pops.number, is_delivered});
+    for (const api::SettlePops& pops : written)
+      TellOfPops(alive, {pops.number, is_delivered, pops.shard});
   });
 }
 
-void ReturnPopsOf(const std::shared_ptr<RedisLoop>& loop, const Bytes& body) {
+void ReturnPopsOf(const std::shared_ptr<RedisLoop>& loop, const Bytes& body, std::uint8_t shard) {
   const Result<api::ClientAnswer> answer = api::DecodeAnswer(body);
   const std::uint64_t owed = answer ? api::HomeNoteIn(*answer).owed : 0;
-  if (loop && owed != 0) TellOfPops(loop, {owed, false});
+  if (loop && owed != 0) TellOfPops(loop, {owed, false, shard});
 }
 
 }  // namespace meridian::io::redis

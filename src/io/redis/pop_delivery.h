@@ -17,6 +17,6 @@ void TellOfPopsUnlessReset(const std::shared_ptr<RedisLoop>& loop,
                            boost::asio::ip::tcp::socket& socket,
                            std::vector<api::SettlePops> written);
 // Takes the encoded answer for a client that has gone. The loop may be null.
-void ReturnPopsOf(const std::shared_ptr<RedisLoop>& loop, const Bytes& body);
+void ReturnPopsOf(const std::shared_ptr<RedisLoop>& loop, const Bytes& body, std::uint8_t shard);
 
 }  // namespace meridian::io::redis

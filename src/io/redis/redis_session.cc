@@ -205,13 +205,13 @@ void RedisSession::AskTogether(meridian::redis::RequestGroup group) {
 
 void RedisSession::AskHome(Conversation::Request request) {
   has_used_home_ = true;
-  loop_->serve(std::move(request.exchange),
-               [weak = weak_from_this(), loop = std::weak_ptr(loop_), call = request.call,
-                place = request.place](const Bytes& answer) {
-                 const auto self = weak.lock();
-                 self && !self->is_closed_ ? self->OnAnswer(call, place, answer)
-                                           : ReturnPopsOf(loop.lock(), answer);
-               });
+  loop_->serve(request.exchange, [weak = weak_from_this(), loop = std::weak_ptr(loop_),
+                                  request](const Bytes& answer) {
+    const auto self = weak.lock();
+    self && !self->is_closed_
+        ? self->OnAnswer(request.call, request.place, answer)
+        : ReturnPopsOf(loop.lock(), answer, request.exchange->shard.value_or(0));
+  });
 }
 
 void RedisSession::SetBlocked(bool is_blocked) {

@@ -18,17 +18,18 @@ constexpr std::size_t kQueueBytesMax = std::size_t{64} << 20;
 
 }  // namespace
 
-MemoryPlan PlanMemory(std::uint64_t budget_bytes) {
+MemoryPlan PlanMemory(std::uint64_t budget_bytes, unsigned shards) {
   MERIDIAN_CHECK(budget_bytes >= kMemoryBudgetMin);
   MemoryPlan plan;
-  plan.data_buffer_bytes = std::min(kDataBufferBytesMax, budget_bytes / 32);
+  plan.data_buffer_bytes = std::min(kDataBufferBytesMax, budget_bytes / 32 / shards);
   plan.small_buffer_bytes = plan.data_buffer_bytes / 8;
   // A hot row takes much less room than its block. But the smallest budget needs its block cache
   // for indexes and filters.
-  plan.row_cache_bytes =
-      std::min(kRowCacheBytesMax, budget_bytes / 16 + (budget_bytes - kMemoryBudgetMin) / 8);
+  plan.row_cache_bytes = std::min(
+      kRowCacheBytesMax, (budget_bytes / 16 + (budget_bytes - kMemoryBudgetMin) / 8) / shards);
   const std::size_t reserve = kFixedReserveBytes + budget_bytes / 8;
-  plan.block_cache_bytes = budget_bytes - reserve - plan.MemtableBytesMax() - plan.row_cache_bytes;
+  plan.block_cache_bytes =
+      (budget_bytes - reserve) / shards - plan.MemtableBytesMax() - plan.row_cache_bytes;
   plan.queue_bytes = std::clamp(budget_bytes / 16, kQueueBytesLeast, kQueueBytesMax);
   return plan;
 }

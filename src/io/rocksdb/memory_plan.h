@@ -27,7 +27,8 @@ struct MemoryPlan {
   std::size_t queue_bytes = 0;
 };
 
-// Requires a budget of at least kMemoryBudgetMin (io/process/machine_size.h).
-MemoryPlan PlanMemory(std::uint64_t budget_bytes);
+// Requires a budget of at least kMemoryBudgetMin (io/process/machine_size.h). The buffers and
+// caches are those of each shard, and the queues those of the node.
+MemoryPlan PlanMemory(std::uint64_t budget_bytes, unsigned shards = 1);
 
 }  // namespace meridian::io

@@ -73,6 +73,7 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
       NewLogWatchingEnv(options.env == nullptr ? storage->table_env_.get() : options.env,
                         [watch = storage->watch_] { watch->OnLogFailing(); });
   database.env = storage->env_.get();
+  database.env->IncBackgroundThreadsIfNeeded(options.flush_threads, rocksdb::Env::HIGH);
   database.listeners.insert(database.listeners.begin(), storage->watch_);
   const rocksdb::Status status = OpenDatabase(storage->db_, database, options.path,
                                               ColumnFamilies(options), &storage->families_);

@@ -57,6 +57,8 @@ class RocksdbStorage final : public Storage {
     std::size_t small_buffer_bytes = 4UL << 20;  // one memtable of each other column
     int compaction_threads = 1;
     int open_files_max = 512;
+    int flush_threads =
+        1;  // All stores of the process share so many, and their compaction threads.
   };
 
   // kIo when the directory cannot be used or another process has it, kCorrupt when what is in it

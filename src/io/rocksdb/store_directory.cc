@@ -37,9 +37,9 @@ bool BelongsToStore(const std::string& name) {
 }
 
 bool BelongsToNode(const std::string& name) {
-  return BelongsToStore(name) || NumberIn(name, "damaged-", "") || name == "OWNER" ||
-         name == "LOCK" || name == "salvaging" || '/' + name == kSalvagedFolder ||
-         '/' + name == kInstallingFolder;
+  return BelongsToStore(name) || NumberIn(name, "damaged-", "") || NumberIn(name, "shard-", "") ||
+         name == "OWNER" || name == "LOCK" || name == "salvaging" ||
+         '/' + name == kSalvagedFolder || '/' + name == kInstallingFolder;
 }
 
 Result<Done> MoveStore(const std::filesystem::path& from, const std::filesystem::path& to) {

@@ -6,6 +6,7 @@
 //     salvaged/     it is complete, and the old files move into it
 //     installing/   the new files move up, and the old ones become damaged-N/
 //     damaged-N/    every file of a damaged store; only an operator deletes it
+//     shard-N/      the same again, for each shard after the first
 //
 // Each step ends with a rename, so Install goes on where a crash has left off.
 
@@ -29,6 +30,10 @@ class StoreDirectory {
   std::string NotePath() const { return path_ + "/DAMAGED"; }
   std::string OwnerPath() const { return path_ + "/OWNER"; }
   std::string BuildingPath() const { return path_ + "/salvaging"; }
+  // The first shard has this directory itself.
+  std::string ShardPath(unsigned shard) const {
+    return shard == 0 ? path_ : path_ + "/shard-" + std::to_string(shard);
+  }
 
   // Paths, oldest first.
   std::vector<std::string> Logs() const { return Numbered("", ".log"); }

@@ -63,7 +63,15 @@ std::unique_ptr<const HmacSigner::Keyed> HmacSigner::KeyedWith(ByteView secret) 
   return keyed;
 }
 
+HmacSigner::HmacSigner() = default;
 HmacSigner::~HmacSigner() = default;
+
+std::unique_ptr<HmacSigner> HmacSigner::Clone() const {
+  std::unique_ptr<HmacSigner> clone(new HmacSigner());
+  for (const auto& keyed : keyed_)
+    clone->keyed_.emplace_back(new Keyed{keyed->inner, keyed->outer});
+  return clone;
+}
 
 Result<std::unique_ptr<HmacSigner>> HmacSigner::FromFile(const std::string& path) {
   Result<Bytes> secret = ReadSecretFile(path, kLongestFile);

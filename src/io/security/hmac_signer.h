@@ -24,6 +24,8 @@ class HmacSigner final : public Signer {
   // Requires at least kShortestSecret bytes.
   explicit HmacSigner(ByteView secret);
   ~HmacSigner() override;
+  // Returns a signer with the same secrets, for another thread.
+  std::unique_ptr<HmacSigner> Clone() const;
 
   // From now on the first of these signs, and what any of them signed is good. Requires one; not
   // while another thread signs.
@@ -34,6 +36,7 @@ class HmacSigner final : public Signer {
 
  private:
   struct Keyed;
+  HmacSigner();
   static std::unique_ptr<const Keyed> KeyedWith(ByteView secret);
   static std::uint64_t SignWith(const Keyed& keyed, ByteView bytes);
 

@@ -5,6 +5,7 @@
 
 #include "base/codec.h"
 #include "base/name.h"
+#include "base/shards.h"
 #include "io/compression/zstd_stream.h"
 
 namespace meridian::io {
@@ -13,6 +14,12 @@ namespace {
 // Protocol, kind and what the sender speaks.
 constexpr std::size_t kFramePrefixBytes = 3;
 constexpr int kQuickCompression = 1;
+constexpr unsigned kKindBits = 4;
+static_assert(kShardsMax << kKindBits <= 256);
+
+char KindByteOf(FrameKind kind, unsigned shard) {
+  return static_cast<char>(static_cast<unsigned>(kind) | shard << kKindBits);
+}
 
 Bytes Begin(FrameKind kind, const std::string& system, std::size_t body_bytes, std::size_t count) {
   MERIDIAN_CHECK(count <= kFrameItemsMax);
@@ -72,7 +79,8 @@ Result<ByteView> Payload(FrameKind kind, ByteView frame, Protocol ours) {
     return Fail(ErrorCode::kUnsupportedVersion, "frame of protocol " + std::to_string(protocol) +
                                                     ", not of 1 to " + std::to_string(ours));
   }
-  if (frame[1] != static_cast<char>(kind)) return Fail(ErrorCode::kCorrupt, "frame of other kind");
+  if (frame[1] != KindByteOf(kind, kind == FrameKind::kPeer ? ShardOfFrame(frame) : 0))
+    return Fail(ErrorCode::kCorrupt, "frame of other kind");
   return frame.substr(kFramePrefixBytes);
 }
 
@@ -93,7 +101,8 @@ std::size_t ItemCount(codec::Reader& reader) {
 }  // namespace
 
 Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId from,
-                      std::span<const Bytes> bodies, FrameProtocols protocols, std::uint64_t mark) {
+                      std::span<const Bytes> bodies, FrameProtocols protocols, std::uint64_t mark,
+                      unsigned shard) {
   std::size_t body_bytes = 0;
   for (const Bytes& body : bodies) body_bytes += body.size();
   Bytes frame = Begin(FrameKind::kPeer, system, body_bytes, bodies.size());
@@ -103,6 +112,7 @@ Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId f
   for (const Bytes& body : bodies) AppendBody(writer, body);
   if (mark != 0) writer.Varint(mark);
   MERIDIAN_CHECK(frame.size() <= kFrameBytesMax);
+  frame[1] = KindByteOf(FrameKind::kPeer, shard);
   frame[kFramePrefixBytes - 1] = static_cast<char>(protocols.ours);
   const bool is_worth_it =
       std::ranges::any_of(bodies, [](const Bytes& body) { return body.size() >= kCompressedFrom; });
@@ -126,6 +136,10 @@ Bytes EncodeTokenFrame(const std::string& system, const std::string& token, Epoc
   return frame;
 }
 
+unsigned ShardOfFrame(ByteView frame) {
+  return frame.size() < 2 ? 0U : unsigned{static_cast<std::uint8_t>(frame[1])} >> kKindBits;
+}
+
 Result<PeerFrame> DecodePeerFrame(ByteView bytes, Protocol ours) {
   Result<ByteView> payload = Payload(FrameKind::kPeer, bytes, ours);
   if (!payload) return payload.failure();
@@ -138,6 +152,7 @@ Result<PeerFrame> DecodePeerFrame(ByteView bytes, Protocol ours) {
     codec::Reader reader(*payload);
     PeerFrame frame;
     frame.speaks = static_cast<Protocol>(bytes[kFramePrefixBytes - 1]);
+    frame.shard = ShardOfFrame(bytes);
     frame.system = SystemName(reader);
     reader(frame.view, frame.from);
     if (frame.from.role > Role::kGateway) return Fail(ErrorCode::kCorrupt, "unknown role");

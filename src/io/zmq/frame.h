@@ -8,7 +8,8 @@
 //
 // `protocol` is that of this frame, the oldest that can say it, and `speaks` the newest that its
 // sender understands (base/protocol.h). Both and the kind are bytes. In a peer frame of protocol 2
-// all that follows them is compressed.
+// all that follows them is compressed. The upper four bits of a peer frame's kind are the shard
+// that it is for.
 //
 // `system` is the name in the sender's topology: an address may lead to another system than meant.
 // `from` is region, role, number; all else are varints and raw bytes (base/codec.h). docs/wire.md
@@ -50,6 +51,7 @@ struct PeerFrame {
   std::vector<Bytes> bodies;
   Protocol speaks = kNewestProtocol;  // its sender
   std::uint64_t mark = 0;             // See Message::mark.
+  unsigned shard = 0;                 // It is for this one.
 };
 
 // A request or its answer; the id is the client's, unique among what it has in flight.
@@ -81,13 +83,15 @@ std::size_t ItemsForFrame(std::span<const Item> items, std::size_t bytes, SizeOf
 inline constexpr std::size_t kCompressedFrom = std::size_t{32} << 10;
 Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId from,
                       std::span<const Bytes> bodies, FrameProtocols protocols = {},
-                      std::uint64_t mark = 0);
+                      std::uint64_t mark = 0, unsigned shard = 0);
 Bytes EncodeClientFrame(FrameKind kind, const std::string& system, Epoch epoch,
                         std::span<const ClientItem> items);
 // Requests with the access token of whom they are from (io/security/access_token).
 Bytes EncodeTokenFrame(const std::string& system, const std::string& token, Epoch epoch,
                        std::span<const ClientItem> items);
 
+// Returns the shard that a peer frame is for, without decoding or judging it.
+unsigned ShardOfFrame(ByteView frame);
 // `ours`: the newest protocol that the receiver understands.
 Result<PeerFrame> DecodePeerFrame(ByteView frame, Protocol ours = kNewestProtocol);
 // kCorrupt when the frame is not of `kind`. Requests may have a token or not.

@@ -1,5 +1,6 @@
 #include "io/zmq/zmq_ring.h"
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
 
 #include "base/check.h"
@@ -25,6 +26,20 @@ constexpr std::size_t kForeignTold = 16;
 // After so long without a connection another address or key is tried, if there may be one.
 constexpr std::chrono::seconds kLostAfter{1};
 
+// A frame is for one shard. Each shard's messages keep their order.
+void GroupByShard(std::vector<Bytes>& queue, std::vector<std::uint8_t>& shards) {
+  if (std::ranges::is_sorted(shards)) return;
+  std::vector<Bytes> grouped;
+  grouped.reserve(queue.size());
+  for (unsigned shard = 0; shard < kShardsMax; ++shard) {
+    for (std::size_t i = 0; i < queue.size(); ++i) {
+      if (shards[i] == shard) grouped.push_back(std::move(queue[i]));
+    }
+  }
+  queue = std::move(grouped);
+  std::ranges::sort(shards);
+}
+
 std::optional<CurveOptions> CurveOfRing(const ZmqRing::Options& options) {
   if (!options.keys) return std::nullopt;
   return CurveOptions{options.keys->own(), {}, kRingDomain};
@@ -35,6 +50,7 @@ std::optional<CurveOptions> CurveOfRing(const ZmqRing::Options& options) {
 Result<std::unique_ptr<ZmqRing>> ZmqRing::Open(asio::io_context& loop, zmq::context_t& context,
                                                Options options, Inbox inbox) {
   std::unique_ptr<ZmqRing> ring(new ZmqRing(loop, context, std::move(options), std::move(inbox)));
+  if (ring->options_.shard != 0) return ring;
   // A finite receive mark is safe here: each connection to a bound socket has its own session.
   auto router = ZmqSocket::Open(loop, context,
                                 {.kind = ZmqSocket::Kind::kRouter,
@@ -64,11 +80,22 @@ ZmqRing::ZmqRing(asio::io_context& loop, zmq::context_t& context, Options option
       context_(context),
       options_(std::move(options)),
       inbox_(std::move(inbox)),
+      own_process_(options_.shard == 0
+                       ? options_.self
+                       : NodeProcess(options_.self.region, NodeOfMember({options_.self.number}))),
       self_(std::make_shared<ZmqRing*>(this)) {
-  SetPeers(options_.peers);
+  SetPeers(options_.peers, options_.shards);
 }
 
-void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers) {
+std::optional<std::pair<ProcessId, unsigned>> ZmqRing::PlaceOf(ProcessId member) const {
+  if (options_.shards == 1 || member.role != Role::kNode) return std::pair(member, 0U);
+  const unsigned shard = ShardOfMember({member.number});
+  if (shard >= options_.shards) return std::nullopt;
+  return std::pair(NodeProcess(member.region, NodeOfMember({member.number})), shard);
+}
+
+void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers, unsigned shards) {
+  options_.shards = shards;
   std::erase_if(peers_, [&](const auto& known) {
     const auto wanted = peers.find(known.first);
     if (wanted != peers.end() && wanted->second == known.second.endpoint) return false;
@@ -84,7 +111,10 @@ void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers) {
 }
 
 void ZmqRing::Send(Message message) {
-  const auto found = peers_.find(message.to);
+  const auto place = PlaceOf(message.to);
+  if (place && place->first == own_process_ && options_.pass_message)
+    return options_.pass_message(place->second, std::move(message));
+  const auto found = place ? peers_.find(place->first) : peers_.end();
   if (found == peers_.end() || message.body.size() > kFrameBytesMax - kFrameOverheadMax) {
     ++counters_.messages_dropped;
     return;
@@ -96,13 +126,14 @@ void ZmqRing::Send(Message message) {
     if (!peer.queue.empty()) DropQueue(peer);  // of a view that is over: it would be refused
   }
   peer.view = message.view;
-  peer.mark = std::max(peer.mark, message.mark);
+  peer.marks[place->second] = std::max(peer.marks[place->second], message.mark);
   if ((peer.blocked || peer.congested) &&
       peer.queue_bytes + message.body.size() > options_.queue_bytes_max) {
     DropQueue(peer);
   }
   peer.queue_bytes += message.body.size() + sizeof(Bytes);
   peer.queue.push_back(std::move(message.body));
+  peer.shards.push_back(static_cast<std::uint8_t>(place->second));
   message.may_wait&& peer.queue_bytes < kWaitingBytesMax ? FlushLater() : List(peer);
 }
 
@@ -188,19 +219,24 @@ Result<Done> ZmqRing::Rebind() {
     peer.retired.Keep(loop_, std::move(peer.dealer));
     Dial(peer, address);
   }
-  return router_->Rebind(options_.keys->own());
+  return router_ ? router_->Rebind(options_.keys->own()) : Done{};
 }
 
 void ZmqRing::FlushPeer(Peer& peer) {
   if (!peer.dealer) return Dial(peer, peer.endpoint);
+  GroupByShard(peer.queue, peer.shards);
   std::span<const Bytes> rest(peer.queue);
   peer.congested = false;
   while (!rest.empty()) {
+    const auto shards = std::span(peer.shards).last(rest.size());
+    const unsigned shard = shards.front();
+    const auto end = std::ranges::upper_bound(shards, shards.front());
     const std::size_t count =
-        ItemsForFrame(rest, kRingFrameGoal, [](const Bytes& body) { return body.size(); });
-    const auto sent = peer.dealer->Send(EncodePeerFrame(options_.system, peer.view, options_.self,
-                                                        rest.first(count),
-                                                        {options_.speaks, peer.speaks}, peer.mark));
+        ItemsForFrame(rest.first(static_cast<std::size_t>(end - shards.begin())), kRingFrameGoal,
+                      [](const Bytes& body) { return body.size(); });
+    const auto sent = peer.dealer->Send(
+        EncodePeerFrame(options_.system, peer.view, options_.self, rest.first(count),
+                        {options_.speaks, peer.speaks}, peer.marks[shard], shard));
     peer.congested = sent == ZmqSocket::Sent::kTooMuch;
     if (sent != ZmqSocket::Sent::kDone) break;
     ++counters_.frames_sent;
@@ -213,6 +249,7 @@ void ZmqRing::FlushPeer(Peer& peer) {
   }
   const auto left = static_cast<std::ptrdiff_t>(rest.size());
   peer.queue.erase(peer.queue.begin(), peer.queue.end() - left);
+  peer.shards.erase(peer.shards.begin(), peer.shards.end() - left);
   peer.queue_bytes = 0;
   for (const Bytes& body : peer.queue) peer.queue_bytes += body.size() + sizeof(Bytes);
   const bool waits = peer.blocked || peer.congested;
@@ -231,6 +268,7 @@ void ZmqRing::OnWritable(Peer& peer) {
 void ZmqRing::DropQueue(Peer& peer) {
   counters_.messages_dropped += peer.queue.size();
   peer.queue.clear();
+  peer.shards.clear();
   peer.queue_bytes = 0;
 }
 
@@ -247,7 +285,15 @@ void ZmqRing::Drain() {
     router_->SkipRest(part);
     bytes += part.size();
     if (guard_ && (!Authenticate(part) || part.empty())) continue;
-    TakeFrame({part.data<char>(), part.size()}, UserOf(part));
+    const ByteView frame(part.data<char>(), part.size());
+    std::string user = UserOf(part);
+    if (const unsigned shard = ShardOfFrame(frame); shard == 0) {
+      TakeFrame(frame, user);
+    } else if (options_.pass_frame) {
+      options_.pass_frame(shard, std::exchange(part, {}), std::move(user));
+    } else {
+      ++counters_.frames_unknown;
+    }
   }
   if (std::exchange(drain_posted_, true)) return;
   asio::post(loop_, [self = std::weak_ptr<ZmqRing*>(self_)] {
@@ -277,12 +323,13 @@ void ZmqRing::TakeFrame(ByteView bytes, const std::string& user) {
     return;
   }
   if (frame->system != options_.system) return RefuseForeign(*frame);
-  const auto sender = peers_.find(frame->from);
+  const auto place = PlaceOf(frame->from);
+  const auto sender = place ? peers_.find(place->first) : peers_.end();
   if (sender == peers_.end()) {
     ++counters_.frames_unknown;
     return;
   }
-  if (options_.keys && user != ToString(frame->from)) {
+  if (options_.keys && user != ToString(sender->first)) {
     ++counters_.frames_forged;
     return;
   }

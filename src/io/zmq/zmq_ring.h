@@ -20,19 +20,27 @@
 //
 // A peer that cannot be reached for a while is dialled anew: its name may stand for another address
 // by now, and its key may have been replaced.
+//
+// Each shard of a node has one of these objects, with one connection to each other process. Only
+// that of the first shard binds, and it hands the frames for the others over as they are. Messages
+// between the shards of one node touch no socket.
 
 #pragma once
 
+#include <array>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "base/shards.h"
 #include "io/loop/transport.h"
 #include "io/security/ring_keys.h"
 #include "io/zmq/connection_guard.h"
@@ -52,8 +60,8 @@ class ZmqRing final : public Transport {
   using MetForeign = std::function<void(const std::string& system, ProcessId from)>;
   struct Options {
     ProcessId self;
-    std::string bind;                                     // "tcp://127.0.0.1:7111"
-    std::map<ProcessId, std::string> peers;               // the others of the region
+    std::string bind;                        // "tcp://127.0.0.1:7111"; only the first shard has one
+    std::map<ProcessId, std::string> peers;  // the others of the region
     std::size_t queue_bytes_max = std::size_t{16} << 20;  // a peer
     std::string system = {};                              // whose processes these are
     MetForeign met_foreign = [](const std::string&, ProcessId) {};
@@ -64,6 +72,12 @@ class ZmqRing final : public Transport {
     int frames_received_max = 256;  // This many wait for the machine's thread, of each peer.
     ConnectionGuard::Refused refused = [](const std::string&, const std::string&) {};
     std::chrono::milliseconds wait_max{2};
+    unsigned shard = 0;   // This is that of `self`.
+    unsigned shards = 1;  // Each node of the region runs so many.
+    // These two take what is for another shard of this node. The first is called within Send.
+    std::function<void(unsigned shard, Message)> pass_message = nullptr;
+    std::function<void(unsigned shard, zmq::message_t frame, std::string user)> pass_frame =
+        nullptr;
   };
   struct Counters {
     std::uint64_t frames_sent = 0;
@@ -87,7 +101,9 @@ class ZmqRing final : public Transport {
   // that were made with outdated ones. No message is lost.
   Result<Done> Rebind();
   // From now on these are the others; who is new is connected when there is something to say.
-  void SetPeers(const std::map<ProcessId, std::string>& peers);
+  void SetPeers(const std::map<ProcessId, std::string>& peers, unsigned shards = 1);
+  // Takes a frame that has arrived for this shard. `user` is who has proved to have sent it.
+  void TakeFrame(ByteView bytes, const std::string& user);
   void Speak(Protocol protocol) { options_.speaks = protocol; }
 
   const Counters& counters() const { return counters_; }
@@ -101,9 +117,10 @@ class ZmqRing final : public Transport {
     std::shared_ptr<ZmqDial> dial;
     RetiredSocket retired;
     std::vector<Bytes> queue;
+    std::vector<std::uint8_t> shards;  // Each message of the queue is for that one.
     std::size_t queue_bytes = 0;
-    std::uint64_t view = 0;             // of all that is queued; a frame has one
-    std::uint64_t mark = 0;             // This is the highest of any message for it.
+    std::uint64_t view = 0;                         // of all that is queued; a frame has one
+    std::array<std::uint64_t, kShardsMax> marks{};  // Each is the highest of any message for it.
     Protocol speaks = kOldestProtocol;  // as its last frame said; it may be another release by now
     bool blocked = false;               // waits for the dealer to be there and writable, since:
     std::chrono::steady_clock::time_point blocked_at;
@@ -125,15 +142,17 @@ class ZmqRing final : public Transport {
   void OnWritable(Peer& peer);
   void DropQueue(Peer& peer);
   void Drain();
-  void TakeFrame(ByteView bytes, const std::string& user);
+  // Returns the process that runs the member, and its shard there, or nothing for an unknown shard.
+  std::optional<std::pair<ProcessId, unsigned>> PlaceOf(ProcessId member) const;
   void RefuseForeign(const PeerFrame& frame);
 
   asio::io_context& loop_;
   zmq::context_t& context_;
   Options options_;
   const Inbox inbox_;
-  std::set<std::string> foreign_;  // systems that were told of
-  std::unique_ptr<ZmqSocket> router_;
+  const ProcessId own_process_;             // It runs this shard.
+  std::set<std::string> foreign_;           // systems that were told of
+  std::unique_ptr<ZmqSocket> router_;       // Only the first shard has one.
   std::unique_ptr<ConnectionGuard> guard_;  // A plaintext ring has none.
   std::map<ProcessId, Peer> peers_;
   std::vector<Peer*> dirty_;

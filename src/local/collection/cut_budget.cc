@@ -30,7 +30,10 @@ const topology::Region* NextAway(const topology::Topology& topology,
 }
 
 std::uint64_t CutBudget::Budget() const {
-  return BudgetOf(InForce().limits, gauge_ == nullptr ? DiskSpace{} : gauge_->Space());
+  const std::uint64_t of_node =
+      BudgetOf(InForce().limits, gauge_ == nullptr ? DiskSpace{} : gauge_->Space());
+  const unsigned shards = replica_.ring().serving_shards();
+  return (of_node + shards - 1) / shards;
 }
 
 void CutBudget::Tick(Moment now) {

@@ -52,9 +52,10 @@ void DeadNodes::Tick(Moment now) {
 void DeadNodes::Describe(Moment /*now*/, api::Report& report) const {
   std::string names;
   std::uint64_t count = 0;
-  for (const topology::Node& node : ring_.region().nodes) {
-    if (ring_.IsLeftOut(node.id)) names += (count++ == 0 ? "" : ", ") + node.name;
-  }
+  std::vector<NodeId> left_out = ring_.region().Members();
+  std::erase_if(left_out, [this](NodeId member) { return !ring_.IsLeftOut(member); });
+  for (const std::string& name : ring_.NamesOf(left_out))
+    names += (count++ == 0 ? "" : ", ") + name;
   report.Show({"stable_cut", "left_out"}, names);
   report.Gauge("stable_cut_nodes_left_out",
                "Dead nodes of this region that garbage collection does not wait for.", count);

@@ -61,9 +61,9 @@ void Lines::Begin() {
 
 bool Lines::AddStrays(RegionId region, const std::optional<std::vector<NodeId>>& strays) {
   const std::size_t before = strays_.size();
-  for (const topology::Node& node : ring_.topology().FindRegion(region)->nodes) {
-    const bool is_stray = !strays || std::ranges::count(*strays, node.id) != 0;
-    if (is_stray) strays_.insert(NodeProcess(region, node.id));
+  for (const NodeId node : ring_.topology().FindRegion(region)->Members()) {
+    const bool is_stray = !strays || std::ranges::count(*strays, node) != 0;
+    if (is_stray) strays_.insert(NodeProcess(region, node));
   }
   return strays_.size() != before;
 }
@@ -107,8 +107,8 @@ void Lines::NextRound(Moment now) {
   round_id_ = replica_.minter().NewMessageId();
   for (auto& [key, drawing] : drawing_) drawing.besides = {};
   for (const topology::Region& region : ring_.topology().regions) {
-    for (const topology::Node& node : region.nodes) {
-      const ProcessId process = NodeProcess(region.id, node.id);
+    for (const NodeId node : region.Members()) {
+      const ProcessId process = NodeProcess(region.id, node);
       const auto holds = [&](const auto& one) { return IsAsked(one.first, process); };
       if (std::ranges::any_of(drawing_, holds)) silent_.insert(process);
     }

@@ -206,9 +206,9 @@ std::set<RegionId> StableCut::RegionsInTheWay(Moment now) const {
 std::string StableCut::WhoLacks(crdt::PartitionKey key, const Round& round) const {
   std::string names;
   const auto add = [&](const std::string& name) { names += (names.empty() ? "" : ", ") + name; };
-  for (const NodeId node : Others(key)) {
-    if (!round.nodes.contains(node)) add(ring_.topology().NameOf(ring_.Process(node)));
-  }
+  std::vector<NodeId> lacking = Others(key);
+  std::erase_if(lacking, [&](NodeId node) { return round.nodes.contains(node); });
+  std::ranges::for_each(ring_.NamesOf(lacking), add);
   for (const RegionId region : RegionsOf(key)) {
     if (!round.regions.contains(region)) add(ring_.topology().FindRegion(region)->name);
   }

@@ -77,7 +77,7 @@ void Coordinator::DescribeReads(api::Report& report) const {
                  repairs.dropped);
   report.Show({"reads", "p95_ms"}, api::Report::Section{});
   for (const topology::Node& node : ring_.region().nodes) {
-    const std::optional<Duration> p95 = hedge().P95Of(node.id);
+    const std::optional<Duration> p95 = hedge().P95Of(MemberId(node.id, ring_.shard()));
     if (!p95) continue;
     report.Show({"reads", "p95_ms", node.name}, static_cast<double>(p95->count()) / 1000);
     report.Seconds("peer_read_p95_seconds", "95th percentile of a peer's response time.", *p95,

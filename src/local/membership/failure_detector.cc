@@ -71,12 +71,14 @@ void FailureDetector::Heard(Moment now, NodeId node) {
   if (peer == peers_.end()) return;
   peer->second.phi.Heard(now.monotonic);
   peer->second.unanswered = 0;
+  if (ring_.IsLocal(node)) return;
   heard_at_ = now.monotonic;
   if (HearsNobody()) JudgeHearing(now.monotonic);
 }
 
 void FailureDetector::JudgeHearing(Instant now) {
-  if (peers_.empty() || !ring_.HasNode(own_.node)) {
+  const auto is_local = [this](const auto& peer) { return ring_.IsLocal(peer.first); };
+  if (std::ranges::all_of(peers_, is_local) || !ring_.HasNode(own_.node)) {
     heard_at_ = now;
     unanswered_for_ = {};
   }
@@ -208,7 +210,7 @@ void FailureDetector::Become(Instant now, Peer& peer, PeerState state) {
 
 void FailureDetector::OnGossip(Moment now, NodeId from, const LiveGossip& gossip) {
   if (!HasStarted() || !peers_.contains(from)) return;
-  JudgeSending(now.monotonic, gossip);
+  if (!ring_.IsLocal(from)) JudgeSending(now.monotonic, gossip);
   // A node that hears nobody takes everybody for dead.
   const bool is_deaf = std::ranges::any_of(gossip.entries, [&](const LiveEntry& entry) {
     return entry.node == from && entry.state == PeerState::kDown;
@@ -349,7 +351,8 @@ std::vector<NodeId> FailureDetector::ThoseWho(PeerState least, PeerState most) c
 std::vector<NodeId> FailureDetector::DrawHelpers(Instant now, NodeId target) {
   std::vector<NodeId> helpers = ThoseWho(PeerState::kAlive, PeerState::kAlive);
   std::erase_if(helpers, [&](NodeId node) {
-    return node == target || peers_.at(node).phi.Phi(now) >= options_.phi_suspect;
+    const bool shares_link = ring_.IsLocal(node) || ring_.NodeOf(node) == ring_.NodeOf(target);
+    return shares_link || peers_.at(node).phi.Phi(now) >= options_.phi_suspect;
   });
   random_.Shuffle(helpers);
   if (helpers.size() > options_.helpers) helpers.resize(options_.helpers);
@@ -392,7 +395,9 @@ void FailureDetector::Describe(Moment now, api::Report& report) const {
   report.Counter("late_turns_total", "Times this node stalled too long to monitor its peers.",
                  counters_.late_turns);
   report.Show({"peers"}, api::Report::Section{});
-  for (const PeerView& peer : View(now.monotonic)) DescribePeer(peer, report);
+  for (const PeerView& peer : View(now.monotonic)) {
+    if (ring_.ShardOf(peer.node) == ring_.shard()) DescribePeer(peer, report);
+  }
 }
 
 void FailureDetector::DescribePeer(const PeerView& peer, api::Report& report) const {

@@ -15,7 +15,8 @@
 // Hearing a peer is not reaching it, so a node also judges its own links. One that hears nobody
 // says that it is down, since its peers still hear it. One that hears gossip but is never answered
 // cannot send, and its peers find that by its silence. If only the link from one peer is broken,
-// the node that misses its answers reports that.
+// the node that misses its answers reports that. Hearing the other shards of the own node shows
+// nothing of the links, so it does not count for that.
 
 #pragma once
 

@@ -46,8 +46,8 @@ api::ClientAnswer QuorumHealth(const topology::Ring& ring,
   const std::size_t lacking = FindWithoutQuorum(ring, partitions, serves, missing);
   if (lacking == 0) return {};
   std::string names;
-  for (const NodeId node : missing) {
-    names += (names.empty() ? "" : ", ") + ring.topology().NameOf(ring.Process(node));
+  for (const std::string& name : ring.NamesOf({missing.begin(), missing.end()})) {
+    names += (names.empty() ? "" : ", ") + name;
   }
   return api::Refused(api::Status::kUnavailable,
                       std::to_string(lacking) + " of " + std::to_string(partitions.size()) +

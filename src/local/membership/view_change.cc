@@ -55,6 +55,8 @@ const char* UnmetFormatNeed(Format format, const topology::Topology& present,
     return "`merge` needs format 6";
   if (!Supports(format, Capability::kPrefixes) && wanted.HasKeyRoutes() && !present.HasKeyRoutes())
     return "`prefixes` and moves of keys need format 6";
+  if (!Supports(format, Capability::kShards) && wanted.HasShards() && !present.HasShards())
+    return "`shards` needs format 6";
   return nullptr;
 }
 
@@ -138,15 +140,11 @@ void ViewChange::OpenSlot(Moment now) {
   const bool is_settled = view_.stage == Stage::kStable;
   const topology::Region* region =
       (is_settled ? view_.layout : *view_.former).topology.FindRegion(here);
-  std::vector<NodeId> voters;
-  for (const topology::Node& node : region->nodes) voters.push_back(node.id);
-  paxos_.Open(now, view_.number + 1, std::move(voters));
+  paxos_.Open(now, view_.number + 1, region->Members());
   if (view_.stage != Stage::kStaging) return;
   // Also who comes and gains nothing, by its weight: it will have a vote, and must be there.
-  for (const topology::Node& node : view_.layout.topology.FindRegion(here)->nodes) {
-    if (std::ranges::find(region->nodes, node.id, &topology::Node::id) == region->nodes.end()) {
-      gaining_.insert(node.id);
-    }
+  for (const NodeId member : view_.layout.topology.FindRegion(here)->Members()) {
+    if (!region->HasMember(member)) gaining_.insert(member);
   }
   for (const crdt::PartitionKey key : ring_.Partitions()) {
     const topology::PreferenceList* list = ring_.AlsoWrittenTo(key);
@@ -232,10 +230,10 @@ void ViewChange::Adopt(Moment now, View view) {
   had_time_ = false;
   adopted_ = true;
   OpenSlot(now);
-  log_.Write(Severity::kInfo, "epoch " + std::to_string(view_.layout.epoch().value) + " is " +
-                                  NameOf(view_.stage) + " (view " + std::to_string(view_.number) +
-                                  ")" +
-                                  (ring_.HasSelf() ? "" : "; this node is no longer part of it"));
+  log_.Write(Severity::kInfo,
+             "epoch " + std::to_string(view_.layout.epoch().value) + " is " + NameOf(view_.stage) +
+                 " (view " + std::to_string(view_.number) + ")" +
+                 (ring_.HasOwnNode() ? "" : "; this node is no longer part of it"));
   CompareFile(view_.layout.topology);
   ReportMissingChoice();
   AnswerWishes(now);
@@ -245,9 +243,9 @@ void ViewChange::Adopt(Moment now, View view) {
 
 // Of those that would know it if there was one.
 bool ViewChange::NobodyHasView(Moment now, const topology::Region& region) const {
-  return std::ranges::all_of(region.nodes, [&](const topology::Node& node) {
-    const auto said = viewless_.find(ring_.Process(node.id));
-    return node.id.value == ring_.self().number ||
+  return std::ranges::all_of(region.Members(), [&](NodeId member) {
+    const auto said = viewless_.find(ring_.Process(member));
+    return member.value == ring_.self().number ||
            (said != viewless_.end() && now.monotonic - said->second <= 3 * options_.interval);
   });
 }
@@ -544,13 +542,7 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
   topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
   if (Supports(view_.format, Capability::kMergeChoice))
     MarkUndecided(present.topology, next.topology);
-  for (const topology::Region& region : next.topology.regions) {
-    const auto former = present.tables.find(region.id);
-    const topology::PartitionTable* before =
-        former == present.tables.end() ? nullptr : &former->second;
-    next.tables.emplace(region.id,
-                        topology::PartitionTable::Build(next.topology, region.id, before));
-  }
+  next.tables = NextTables(present.topology, present.tables, next.topology);
   if (Supports(view_.format, Capability::kShortFallbackLists)) next.LimitFallbacks();
   if (const std::size_t size = Encode(next).size(); size > topology::kLayoutBytesMax) {
     return Refuse(tag, api::Status::kBadRequest,

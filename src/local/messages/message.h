@@ -85,7 +85,7 @@ using RingMessage = TaggedUnion<
     struct Bundle,
     // notice_messages.h
     struct Notify, struct Notified, struct SeenQuestion, struct SeenAnswer, struct SubscriberCounts,
-    struct ResendRequest,
+    struct ResendRequest, struct WritesHeard,
     // view_messages.h
     struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
     struct AllHeld, struct RegionReturn, struct CaughtUp, struct LineCall, struct JournalRead,

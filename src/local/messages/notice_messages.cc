@@ -10,5 +10,6 @@ template struct TaggedCodec<local::SeenQuestion>;
 template struct TaggedCodec<local::SeenAnswer>;
 template struct TaggedCodec<local::SubscriberCounts>;
 template struct TaggedCodec<local::ResendRequest>;
+template struct TaggedCodec<local::WritesHeard>;
 
 }  // namespace meridian

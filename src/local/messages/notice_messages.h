@@ -4,6 +4,7 @@
 //     SeenQuestion      ─>  SeenAnswer, from a primary of the same region
 //     SubscriberCounts  ─>  a gateway ─> one of another region ─> all its nodes with a Redis port
 //     ResendRequest     ─>  the same way back, to one node
+//     WritesHeard       ─>  the other shards of the sender's node
 
 #pragma once
 
@@ -123,6 +124,20 @@ struct ResendRequest {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(origin, placement, number);
+  }
+};
+
+// The node's subscribers get a message with these dependencies, so nearest reads have to show them.
+struct WritesHeard {
+  static constexpr std::uint8_t kNumber = 154;
+  static constexpr Needs kNeeds{};
+
+  Dependencies dependencies{};
+  bool are_some_unknown = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(dependencies, are_some_unknown);
   }
 };
 

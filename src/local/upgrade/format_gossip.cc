@@ -129,7 +129,7 @@ bool FormatGossip::Polls(ProcessId process, const Peer& peer) const {
 
 std::vector<ProcessId> FormatGossip::OthersOfRegion() const {
   std::vector<ProcessId> others;
-  for (const topology::Node& node : ring_.region().nodes) others.push_back(ring_.Process(node.id));
+  for (const NodeId node : ring_.region().Members()) others.push_back(ring_.Process(node));
   for (const topology::Gateway& gateway : ring_.region().gateways) {
     others.push_back({ring_.self().region, Role::kGateway, gateway.id});
   }

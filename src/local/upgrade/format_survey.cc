@@ -13,11 +13,16 @@ void AddObstacle(std::string& text, const topology::Topology& topology, const ch
                  const std::vector<ProcessId>& processes) {
   if (processes.empty()) return;
   text += (text.empty() ? "" : "; ") + std::string(reason) + ": ";
-  for (std::size_t i = 0; i < std::min(processes.size(), kNamesMax); ++i) {
-    text += (i == 0 ? "" : ", ") + topology.NameOf(processes[i]);
+  std::vector<std::string> names;
+  for (const ProcessId process : processes) {
+    std::string name = topology.NameOf(process);
+    if (std::ranges::count(names, name) == 0) names.push_back(std::move(name));
   }
-  if (processes.size() > kNamesMax) {
-    text += " and " + std::to_string(processes.size() - kNamesMax) + " more";
+  for (std::size_t i = 0; i < std::min(names.size(), kNamesMax); ++i) {
+    text += (i == 0 ? "" : ", ") + names[i];
+  }
+  if (names.size() > kNamesMax) {
+    text += " and " + std::to_string(names.size() - kNamesMax) + " more";
   }
 }
 
@@ -32,8 +37,7 @@ FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round, Form
       skips_a_region_ = skips_a_region_ || is_skipped;
       if (is_skipped) continue;
     }
-    for (const topology::Node& node : region.nodes)
-      awaited_.insert(NodeProcess(region.id, node.id));
+    for (const NodeId node : region.Members()) awaited_.insert(NodeProcess(region.id, node));
     for (const topology::Gateway& gateway : region.gateways) {
       awaited_.insert({region.id, Role::kGateway, gateway.id});
     }
@@ -83,11 +87,12 @@ bool FormatSurvey::FoundNoRetiredFormat(Enough enough) const {
     return answer.known < kOldestFormat && answer.revision == RevisionOf(answer.newest);
   };
   const auto has_answered = [&](const topology::Region& region) {
-    const auto silent = std::ranges::count_if(region.nodes, [&](const topology::Node& node) {
-      const ProcessId process = NodeProcess(region.id, node.id);
+    const std::vector<NodeId> members = region.Members();
+    const auto silent = std::ranges::count_if(members, [&](NodeId node) {
+      const ProcessId process = NodeProcess(region.id, node);
       return awaited_.contains(process) && !answers_.contains(process);
     });
-    return silent == 0 || (enough == Enough::kMostNodes && 2 * silent < std::ssize(region.nodes));
+    return silent == 0 || (enough == Enough::kMostNodes && 2 * silent < std::ssize(members));
   };
   return ring_.topology().epoch == epoch_ && std::ranges::all_of(answers_, is_free) &&
          std::ranges::all_of(ring_.topology().regions, has_answered);

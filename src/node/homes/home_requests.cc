@@ -46,7 +46,7 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
   const topology::Topology& topology = ring_.topology();
   const topology::Placement* const home = space == nullptr ? nullptr : topology.HomeOf(*space);
   if (home == nullptr) return Refused(api::Status::kBadRequest, std::string(kNoSuchHome));
-  if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
+  if (!ring_.HasOwnNode() && ring_.stage() != topology::Stage::kStaging) {
     return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
   }
   if (auto objection = api::RegionObjection(ring_, *space, {})) return objection;

@@ -135,7 +135,7 @@ void ChangeFeed::AskJournals(Moment now, Reader reader) {
   const std::uint64_t id = tickets_.Next();
   const auto rows_max = static_cast<std::uint32_t>(
       reader.cursor.nodes.empty() ? 0 : kChangesOfAPage / nodes.size() + 1);
-  reader.at_end = 0;
+  reader.at_end.clear();
   for (const NodeId node : nodes) {
     const local::JournalRead read{id, reader.space.id, reader.cursor.Of(node).place, rows_max};
     // If the own journal is not in memory, this node is asked like any other.
@@ -155,13 +155,12 @@ void ChangeFeed::AskJournals(Moment now, Reader reader) {
 
 // Once a change of the ring is transitional, every write also goes to the nodes that stay.
 void ChangeFeed::Take(Reader& reader, NodeId from, local::JournalPage page) const {
-  const std::vector<topology::Node>& staying = ring_.region().nodes;
-  const bool leaves = std::ranges::find(staying, from, &topology::Node::id) == staying.end();
+  const bool leaves = !ring_.HasNode(from);
   NodePlace& at = reader.cursor.Of(from);
   at = {from, page.end, at.has_gap || page.has_gap,
         leaves && !page.has_more && ring_.stage() == topology::Stage::kTransitional};
   reader.has_more |= page.has_more;
-  if (!page.has_more) ++reader.at_end;
+  if (!page.has_more) reader.at_end.insert(from);
   for (api::ChangedRow& row : page.rows) reader.rows.insert(std::move(row));
 }
 
@@ -172,17 +171,27 @@ void ChangeFeed::OnPage(Moment now, NodeId from, local::JournalPage page) {
   if (at->second.silent.empty()) EndRound(now, std::move(readers_.extract(at).mapped()));
 }
 
+std::set<NodeId> ChangeFeed::BehindOf(const Reader& reader) const {
+  std::set<NodeId> nodes;
+  for (const NodeId member : ring_.Nodes()) {
+    if (!reader.at_end.contains(member)) nodes.insert(ring_.NodeOf(member));
+  }
+  return nodes;
+}
+
 bool ChangeFeed::HasMissed(Reader& reader) const {
   const topology::PreferenceList* const list = ring_.ListOf({reader.space.placement, {0}});
   const std::vector<NodeId>& nodes = ring_.Nodes();
   const auto is_gone = [&](const NodePlace& at) {
     return std::ranges::find(nodes, at.node) == nodes.end();
   };
-  const auto gaps = std::ranges::count_if(reader.cursor.nodes, [&](const NodePlace& at) {
-    return at.has_gap || (is_gone(at) && !at.is_drained);
-  });
-  if (list == nullptr || gaps > list->primaries / 2) return true;
-  if (reader.at_end < nodes.size()) return false;
+  // The replicas of a row are on different nodes, so the shards of one count once.
+  std::set<NodeId> gaps;
+  for (const NodePlace& at : reader.cursor.nodes) {
+    if (at.has_gap || (is_gone(at) && !at.is_drained)) gaps.insert(ring_.NodeOf(at.node));
+  }
+  if (list == nullptr || gaps.size() > list->primaries / 2) return true;
+  if (!BehindOf(reader).empty()) return false;
   std::erase_if(reader.cursor.nodes, is_gone);
   for (NodePlace& at : reader.cursor.nodes) at.has_gap = false;
   return false;
@@ -196,8 +205,7 @@ void ChangeFeed::EndRound(Moment now, Reader reader) {
   if (!reader.cursor.listed_to.empty()) return ListOn(now, std::move(reader));
   if (!reader.rows.empty()) return End(reader);
   // Silence of a quorum is not "nothing has changed".
-  if (reader.at_end + ring_.ListOf({reader.space.placement, {0}})->primaries / 2 <
-      ring_.Nodes().size()) {
+  if (BehindOf(reader).size() > ring_.ListOf({reader.space.placement, {0}})->primaries / 2) {
     return ended_.push_back(
         {reader.tag,
          {},

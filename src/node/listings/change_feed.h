@@ -92,7 +92,7 @@ class ChangeFeed {
     Instant until;          // it waits for a change
     Instant next = kNever;  // when the silent are given up, or all are asked again
     std::set<NodeId> silent{};
-    std::size_t at_end = 0;  // journals
+    std::set<NodeId> at_end{};  // These have shown the end of their journals.
     bool has_more = false;
     std::set<api::ChangedRow> rows{};
   };
@@ -100,6 +100,8 @@ class ChangeFeed {
   void AskJournals(Moment now, Reader reader);
   void Take(Reader& reader, NodeId from, local::JournalPage page) const;
   void EndRound(Moment now, Reader reader);
+  // Returns the nodes that have a shard whose journal was not read to its end.
+  std::set<NodeId> BehindOf(const Reader& reader) const;
   bool HasMissed(Reader& reader) const;
   void ListOn(Moment now, Reader reader);
   void End(const Reader& reader);

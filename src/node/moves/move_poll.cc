@@ -17,7 +17,7 @@ void MovePoll::Begin(Moment now, std::uint64_t term, std::vector<PlacementId> pl
   awaited_.clear();
   for (const topology::Region& region : ring_.topology().regions) {
     if (region.state == topology::RegionState::kRemoved) continue;
-    for (const topology::Node& node : region.nodes) awaited_[NodeProcess(region.id, node.id)];
+    for (const NodeId node : region.Members()) awaited_[NodeProcess(region.id, node)];
   }
   seen_.clear();
   behind_.clear();

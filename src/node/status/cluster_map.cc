@@ -18,8 +18,9 @@ Places AddNodes(const topology::Ring& ring, const local::Liveness& liveness, api
   Places places;
   for (const topology::Node& node : ring.region().nodes) {
     if (node.redis.port == 0) continue;
-    places.emplace(node.id, static_cast<std::uint32_t>(map.nodes.size()));
-    const bool is_up = ring.Process(node.id) == ring.self() || liveness.IsUp(node.id);
+    for (unsigned shard = 0; shard < ring.running_shards(); ++shard)
+      places.emplace(MemberId(node.id, shard), static_cast<std::uint32_t>(map.nodes.size()));
+    const bool is_up = ring.IsLocal(node.id) || liveness.IsUp(node.id);
     map.nodes.push_back({node.name, node.redis.host, node.redis.port, is_up});
   }
   return places;

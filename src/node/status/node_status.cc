@@ -85,7 +85,7 @@ api::ClientAnswer NodeReadyAnswer(Moment now, const topology::Ring& ring,
     ++reached;
     has_better_peer = has_better_peer || own.HasWorseDiskThan(peer.health);
   }
-  if (2 * reached < ring.region().nodes.size()) {
+  if (2 * reached < ring.region().nodes.size() * ring.region().shards) {
     return api::Refused(api::Status::kUnavailable,
                         "this node reaches fewer than half of the region's nodes");
   }

@@ -81,12 +81,10 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
                          const local::ReceiveProgress& fill, std::size_t partition_handoff,
                          const std::string& key_move_progress) {
   const topology::View& view = view_change.view();
-  nlohmann::json awaited = nlohmann::json::array();
-  nlohmann::json silent = nlohmann::json::array();
-  for (const NodeId node : view_change.Awaited()) {
-    awaited.push_back(ring.topology().NameOf(ring.Process(node)));
-    if (!view_change.HasSpoken(node)) silent.push_back(awaited.back());
-  }
+  std::vector<NodeId> members = view_change.Awaited();
+  const nlohmann::json awaited = ring.NamesOf(members);
+  std::erase_if(members, [&](NodeId member) { return view_change.HasSpoken(member); });
+  const nlohmann::json silent = ring.NamesOf(members);
   const bool settled = view.number != 0 && view.stage == topology::Stage::kStable;
   nlohmann::json json;
   json["node"] = ring.topology().NameOf(ring.self());
@@ -139,7 +137,7 @@ api::ClientAnswer NewerLayout(const topology::Ring& ring, std::uint64_t known_vi
   const bool former_reads = ring.stage() == topology::Stage::kStaging;
   const topology::Topology& topology = former_reads ? *ring.former_topology() : ring.topology();
   api::ClientAnswer answer;
-  topology::PartitionTable table = ring.table();
+  topology::PartitionTable table = ring.table().ByNode(*topology.FindRegion(ring.self().region));
   for (const topology::Placement& placement : topology.placements) {
     if (placement.leaving == ring.self().region) table.Drop(placement.id);
   }

@@ -239,7 +239,7 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
   if (result->block) return OnBlocked(call, *std::move(result), note.is_woken, sent.wait);
   if (!result->names.empty()) return AuditFlushes(call, result->names, sent.wait);
   if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
-  MemberOf(call, result->units.size() - 1).owed = note.owed;
+  MemberOf(call, result->units.size() - 1).owed = {note.owed, false, call.answering_shard};
   OnUnits(call, std::move(result->units));
 }
 

@@ -90,14 +90,14 @@ std::optional<std::string> DifferenceIn(SimCluster& cluster, crdt::PartitionKey 
 // A member that another does not take for alive.
 std::optional<std::string> MistakenForDead(SimCluster& cluster) {
   for (const topology::Region& region : cluster.topology().regions) {
-    const std::vector<topology::Node>& members = cluster.ring(region.id).region().nodes;
-    for (const topology::Node& member : members) {
-      const ProcessId judge = NodeProcess(region.id, member.id);
+    const std::vector<NodeId> members = cluster.ring(region.id).region().Members();
+    for (const NodeId member : members) {
+      const ProcessId judge = NodeProcess(region.id, member);
       const local::Liveness& liveness = cluster.ring_node(judge).liveness();
-      for (const topology::Node& other : members) {
-        if (liveness.StateOf(other.id) == local::PeerState::kAlive) continue;
-        return ToString(judge) + " takes " + ToString(NodeProcess(region.id, other.id)) + " for " +
-               NameOf(liveness.StateOf(other.id));
+      for (const NodeId other : members) {
+        if (liveness.StateOf(other) == local::PeerState::kAlive) continue;
+        return ToString(judge) + " takes " + ToString(NodeProcess(region.id, other)) + " for " +
+               NameOf(liveness.StateOf(other));
       }
     }
   }

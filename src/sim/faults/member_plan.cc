@@ -11,6 +11,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr std::size_t kNodesMost = 6;  // a region
+constexpr std::uint32_t kShardsMost = 4;
 
 }  // namespace
 
@@ -22,7 +23,7 @@ MemberChanges DrawMemberChanges(Random& random) {
 std::string MemberChanges::ToString() const {
   if (!is_on()) return {};
   return "; members change every " + std::to_string(Milliseconds(every)) + "ms" +
-         (may_take_back ? ", some taken back" : "");
+         (changes_shards ? ", and their shards" : "") + (may_take_back ? ", some taken back" : "");
 }
 
 MemberPlan::MemberPlan(SimCluster& cluster, MemberChanges changes, Random random)
@@ -49,6 +50,11 @@ bool MemberPlan::Change(topology::Topology& topology) {
   for (const topology::Placement& placement : topology.placements) {
     const auto at = placement.replicas.find(region.id);
     if (at != placement.replicas.end()) copies = std::max(copies, at->second);
+  }
+  if (changes_.changes_shards && random_.OneIn(2)) {
+    const auto step = static_cast<std::uint32_t>(random_.Below(kShardsMost - 1));
+    region.shards = (region.shards + step) % kShardsMost + 1;
+    if (!random_.OneIn(4)) return true;
   }
   const std::uint64_t kind = random_.Below(5);
   if (kind < 2 && region.nodes.size() < kNodesMost) {
@@ -81,7 +87,8 @@ std::vector<NodeId> MemberPlan::RemovedFrom(const topology::Region& region) cons
     const NodeId node{process.number};
     const bool is_member =
         std::ranges::find(region.nodes, node, &topology::Node::id) != region.nodes.end();
-    if (process.region == region.id && !is_member) removed.push_back(node);
+    if (process.region == region.id && ShardOfMember(node) == 0 && !is_member)
+      removed.push_back(node);
   }
   return removed;
 }

@@ -16,6 +16,7 @@ namespace meridian::sim {
 struct MemberChanges {
   Duration every{};  // zero: none
   bool may_take_back = false;
+  bool changes_shards = false;  // Half of the changes give a region another number of shards.
 
   bool is_on() const { return every != Duration{}; }
   std::string ToString() const;

@@ -23,20 +23,22 @@ KeyDivision DrawDivision(Random& random, bool is_calm) {
   return division;
 }
 
-ClusterOptions DrawMovingCluster(Random& random, const KeyDivision& division, Plant plant) {
+ClusterOptions DrawMovingCluster(Random& random, const KeyDivision& division,
+                                 const RunOptions& run) {
   TopologyShape shape = DrawShape(random);
   shape.nodes = random.OneIn(3) ? 1 : std::min<std::uint32_t>(shape.nodes, 4);
   shape.racks = std::min(shape.racks, shape.nodes);
   shape.partition_bits = 4;  // A file can give no fewer.
   shape.n = shape.nodes < 3 ? 1 : 3;
   shape.pair_n = std::min(shape.pair_n, shape.nodes);
+  if (run.shards) shape = Sharded(shape, random.Fork());
   const RegionId home{static_cast<std::uint16_t>(random.Between(1, shape.regions))};
   const bool has_standbys = shape.regions == 3 && !random.OneIn(3);
   ClusterOptions options;
   options.topology = MakeDividedTopology(
       shape, home, has_standbys ? topology::Survives::kRegion : topology::Survives::kUnset,
       division);
-  options.plant = plant;
+  options.plant = run.plant;
   return options;
 }
 
@@ -65,7 +67,7 @@ class MoveRun {
         random_(seed),
         trace_(options.show),
         division_(DrawDivision(random_, is_calm_)),
-        cluster_options_(DrawMovingCluster(random_, division_, options.plant)),
+        cluster_options_(DrawMovingCluster(random_, division_, options)),
         fault_options_(DrawFaultsBesideMoves(random_, is_calm_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
         cluster_(cluster_options_, random_.Fork(), trace_, dots_),

@@ -25,8 +25,8 @@ bool HasSequencers(const SimCluster& cluster, ProcessId node) {
 RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
                                  RedisConnectionOptions options)
     : cluster_(cluster),
-      node_(node),
-      start_(cluster.at(node).starts()),
+      node_(ShardProcess(node, 0)),
+      start_(cluster.at(node_).starts()),
       options_(std::move(options)),
       around_(MakeSurroundings()),
       conversation_(around_, {}, {}) {
@@ -147,7 +147,8 @@ void RedisConnection::Write() {
 void RedisConnection::OnAnswer(const redis::Conversation::Request& request,
                                const api::ClientAnswer& answer) {
   if (is_closed_) {
-    if (const std::uint64_t owed = api::HomeNoteIn(answer).owed) Settle({{owed, false}});
+    if (const std::uint64_t owed = api::HomeNoteIn(answer).owed)
+      Settle({{owed, false, request.exchange->shard.value_or(0)}});
     return;
   }
   request.exchange->answer = answer;
@@ -164,12 +165,12 @@ void RedisConnection::LimitBeginning(api::Command& command) const {
 
 void RedisConnection::AskTogether(const redis::RequestGroup& group) {
   for (const auto& part : group.exchange->parts) LimitBeginning(part->command);
-  cluster_.at(node_).Serve(
-      {{}, {}, group.exchange}, [this, self = shared_from_this(), group](const Bytes& body) {
-        if (is_closed_) return;
-        redis::AnswerGroup(conversation_, cluster_.at(node_).Now(), group, body);
-        Advance();
-      });
+  cluster_.Route(node_, group.exchange,
+                 [this, self = shared_from_this(), group](const Bytes& body) {
+                   if (is_closed_) return;
+                   redis::AnswerGroup(conversation_, cluster_.at(node_).Now(), group, body);
+                   Advance();
+                 });
 }
 
 void RedisConnection::Ask(const redis::Conversation::Request& request) {
@@ -178,6 +179,9 @@ void RedisConnection::Ask(const redis::Conversation::Request& request) {
     self->OnAnswer(request, answer);
   };
   LimitBeginning(command);
+  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  if (on_key != nullptr && cluster_.IsUp(node_))
+    request.exchange->shard = static_cast<std::uint8_t>(cluster_.ShardFor(node_, *on_key));
   cluster_.Ask(node_, command, answered);
 }
 

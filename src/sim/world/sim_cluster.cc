@@ -155,8 +155,7 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
     const ProcessId any = NodeProcess(region.id, region.nodes.front().id);
     rings_.emplace(region.id, topology::Ring::Unknown(options_.topology, any))
         .first->second.Adopt(*first_view_);
-    for (const topology::Node& node : region.nodes)
-      nodes_.push_back(NodeProcess(region.id, node.id));
+    for (const NodeId member : region.Members()) nodes_.push_back(NodeProcess(region.id, member));
     for (const topology::Gateway& gateway : region.gateways) {
       gateways_.push_back({region.id, Role::kGateway, gateway.id});
     }
@@ -182,6 +181,7 @@ void SimCluster::Deliver(Message message) {
   };
   if (message.from.region != message.to.region && std::ranges::any_of(delayed_, is_held_up)) return;
   if (message.to.role == Role::kNode && to->second->up()) {
+    AddNeededShards(message.to);
     const local::Replica& replica = ring_node(message.to).replica();
     if (options_.plant == Plant::kCountArrivals) CountAsNewKeys(message.body, replica);
     if (options_.plant == Plant::kSumArrivals) SumAsNewCells(message.body, replica);
@@ -214,8 +214,10 @@ const local::FormatGossip& SimCluster::formats(ProcessId process) const {
 }
 
 void SimCluster::Join(ProcessId process, const topology::Topology& file) {
-  nodes_.push_back(process);
-  Add(process, file);
+  for (unsigned shard = 0; shard < file.FindRegion(process.region)->shards; ++shard) {
+    nodes_.push_back(ShardProcess(process, shard));
+    Add(nodes_.back(), file);
+  }
   Start(process);
 }
 
@@ -296,7 +298,8 @@ const topology::Ring& SimCluster::ring(RegionId region) const {
 std::uint32_t SimCluster::NextNodeNumber(RegionId region) const {
   std::uint32_t next = 1;
   for (const ProcessId node : nodes_) {
-    if (node.region == region) next = std::max(next, node.number + 1);
+    if (node.region == region && ShardOfMember({node.number}) == 0)
+      next = std::max(next, node.number + 1);
   }
   return next;
 }
@@ -305,6 +308,8 @@ void SimCluster::Add(ProcessId process, const topology::Topology& file) {
   const World world{queue_, network_, trace_, observer_};
   auto made =
       std::make_unique<SimProcess>(process, world, FactoryOf(process, file), random_.Fork());
+  if (process.role == Role::kNode && process != ShardProcess(process, 0))
+    made->ShareClockOf(at(ShardProcess(process, 0)));
   made->cache().Configure(options_.cache, Random(HashOf(ToString(process), options_.cache_seed)));
   if (options_.plant == Plant::kAckBeforeSync) made->PretendDurable();
   if (const auto column = KeptBy(options_.plant)) made->disk().KeepErased(*column);
@@ -405,6 +410,10 @@ void SimCluster::StartAll() {
 }
 
 void SimCluster::Start(ProcessId process) {
+  for (const ProcessId shard : ShardsOf(process)) StartShard(shard);
+}
+
+void SimCluster::StartShard(ProcessId process) {
   trace_.Add(queue_.now(), ToString(process) + " starts");
   returned_[process] = queue_.now();
   running_previous_.erase(process);
@@ -414,6 +423,10 @@ void SimCluster::Start(ProcessId process) {
 }
 
 void SimCluster::Crash(ProcessId process, bool torn) {
+  for (const ProcessId shard : ShardsOf(process)) CrashShard(shard, torn);
+}
+
+void SimCluster::CrashShard(ProcessId process, bool torn) {
   SimProcess& crashing = at(process);
   if (process.role == Role::kGateway) return crashing.Crash(torn);
   const Actor actor = ring_node(process).replica().actor();
@@ -424,31 +437,35 @@ void SimCluster::Crash(ProcessId process, bool torn) {
 }
 
 void SimCluster::BackUp(ProcessId node) {
-  backups_.insert_or_assign(node, at(node).disk().Copy());
+  for (const ProcessId shard : ShardsOf(node))
+    backups_.insert_or_assign(shard, at(shard).disk().Copy());
 }
 
 void SimCluster::LoseDisk(ProcessId node) {
-  MERIDIAN_CHECK(!IsUp(node));
-  trace_.Add(queue_.now(), ToString(node) + " loses its disk");
-  observer_.OnDiskGone(node, at(node).disk());
-  at(node).disk().Lose();
-  replaced_.insert(node);
-  disks_lost_.push_back({node, queue_.now()});
-  observer_.OnDiskReplaced(node, at(node).disk());
+  for (const ProcessId shard : ShardsOf(node)) ReplaceDisk(shard, nullptr);
 }
 
+// The copy may be from before the node had some of its shards.
 void SimCluster::RestoreDisk(ProcessId node) {
-  MERIDIAN_CHECK(!IsUp(node));
-  trace_.Add(queue_.now(), ToString(node) + " gets an old copy of its disk");
-  observer_.OnDiskGone(node, at(node).disk());
-  at(node).disk().Restore(backups_.at(node));
-  replaced_.insert(node);
-  disks_lost_.push_back({node, queue_.now()});
-  observer_.OnDiskReplaced(node, at(node).disk());
+  for (const ProcessId shard : ShardsOf(node))
+    ReplaceDisk(shard, HasBackup(shard) ? &backups_.at(shard) : nullptr);
+}
+
+void SimCluster::ReplaceDisk(ProcessId shard, const SimStorage* copy) {
+  MERIDIAN_CHECK(!IsUp(shard));
+  trace_.Add(queue_.now(), ToString(shard) + (copy == nullptr ? " loses its disk"
+                                                              : " gets an old copy of its disk"));
+  observer_.OnDiskGone(shard, at(shard).disk());
+  copy == nullptr ? at(shard).disk().Lose() : at(shard).disk().Restore(*copy);
+  replaced_.insert(shard);
+  disks_lost_.push_back({shard, queue_.now()});
+  observer_.OnDiskReplaced(shard, at(shard).disk());
 }
 
 std::size_t SimCluster::DisksReplaced(RegionId region) const {
-  return static_cast<std::size_t>(std::ranges::count(replaced_, region, &ProcessId::region));
+  return static_cast<std::size_t>(std::ranges::count_if(replaced_, [&](ProcessId shard) {
+    return shard.region == region && ShardOfMember({shard.number}) == 0;
+  }));
 }
 
 void SimCluster::Pause(ProcessId process) {
@@ -486,6 +503,9 @@ api::Command SimCluster::Altered(ProcessId process, const api::Command& command)
   if (options_.plant == Plant::kForgetIds) return WithoutId(command);
   if (options_.plant == Plant::kGiveUpEarly) return WithLittlePatience(command);
   if (options_.plant == Plant::kSharePops) return AsShareable(command);
+  const auto* const pops = std::get_if<api::SettlePops>(std::get_if<api::AdminCommand>(&command));
+  if (options_.plant == Plant::kSettleAtFirstShard && pops != nullptr)
+    return api::SettlePops{pops->number, pops->is_delivered};
   if (options_.plant != Plant::kDeleteUnread) return command;
   return DeleteWhatTheCopyHas(command, options_.topology, at(process).disk(), signer_);
 }
@@ -511,13 +531,21 @@ void SimCluster::Ask(ProcessId process, const api::Command& command, Answered an
   const auto* const on_key = std::get_if<api::KeyCommand>(&command);
   const auto* const step = on_key == nullptr ? nullptr : api::WriteIn<api::Transact>(*on_key);
   const bool is_own = step != nullptr && (step->commands || step->home_use != api::HomeUse::kNone);
+  auto told = [answered, exchange,
+               hides = HidesUncertainty(options_.plant, command)](const Bytes& body) {
+    api::ClientAnswer answer = OrStop(api::TakeAnswer(*exchange, body));
+    if (hides) answer.maybe = false;
+    answered(answer);
+  };
+  // Checkers ask each shard about itself.
+  const bool is_of_client =
+      !node::NeedsOneRouter(*exchange) ||
+      std::get_if<api::Broadcast>(std::get_if<api::AdminCommand>(&command)) != nullptr;
+  if (is_of_client && ShardsOf(process).size() > 1)
+    return Route(process, exchange, std::move(told));
   at(process).Serve(
       is_own ? Request{{}, {}, exchange} : Request{{}, api::EncodeCommand(exchange->command)},
-      [answered, exchange, hides = HidesUncertainty(options_.plant, command)](const Bytes& body) {
-        api::ClientAnswer answer = OrStop(api::TakeAnswer(*exchange, body));
-        if (hides) answer.maybe = false;
-        answered(answer);
-      });
+      std::move(told));
 }
 
 }  // namespace meridian::sim

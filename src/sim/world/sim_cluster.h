@@ -4,6 +4,9 @@
 //     cluster.StartAll();
 //     cluster.Ask({{1}, Role::kNode, 2}, command, [](const ClientAnswer& answer) { ... });
 //     cluster.RunFor(10s);
+//
+// Each shard is a process here, and is among the `nodes`. Those of one node start, crash and lose
+// their disks together, and share their clients. They stall and lose messages independently.
 
 #pragma once
 
@@ -16,6 +19,7 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "node/ring_node.h"
+#include "node/shards/shard_router.h"
 #include "sim/world/sim_process.h"
 #include "sim/world/sim_signer.h"
 #include "topology/ring.h"
@@ -125,6 +129,8 @@ enum class Plant {
   kForgetChanges,  // nodes do not tell the mover which keys have changed
   kHideRestarts,   // a node that has lost its notes says that it has missed nothing
   kSkipDrain,      // nodes tell the mover of no writes that they have seen
+  // Of shards.
+  kSettleAtFirstShard,  // the first shard is told of pops that another one has answered
 };
 
 // How the system of a run begins.
@@ -172,6 +178,11 @@ struct ClusterOptions {
   Origin origin = Origin::kFinalized;
 };
 
+// Returns another shard of the same node. The simulator's nodes all have small ids.
+inline ProcessId ShardProcess(ProcessId member, unsigned shard) {
+  return NodeProcess(member.region, MemberId(NodeOfMember({member.number}), shard));
+}
+
 class SimCluster {
  public:
   using Answered = std::function<void(const api::ClientAnswer&)>;
@@ -194,7 +205,9 @@ class SimCluster {
   void RestoreDisk(ProcessId node);  // Requires HasBackup(node).
   void BackUp(ProcessId node);
   // The node's disk was made by copying files, which its next start notices.
-  void MarkCopied(ProcessId node) { ++copies_[node]; }
+  void MarkCopied(ProcessId node) {
+    for (const ProcessId shard : ShardsOf(node)) ++copies_[shard];
+  }
   bool HasBackup(ProcessId node) const { return backups_.contains(node); }
   // Nodes of the region that were ever given another disk.
   std::size_t DisksReplaced(RegionId region) const;
@@ -224,6 +237,13 @@ class SimCluster {
 
   // No answer ever comes when the process is down or crashes.
   void Ask(ProcessId process, const api::Command& command, Answered answered);
+  // Hands any request to a node's shards, as its servers do.
+  void Route(ProcessId node, std::shared_ptr<api::Exchange> exchange,
+             node::ShardRouter::Answered answered);
+  // Returns the shard that Route gives the command to. Requires that the node is up.
+  unsigned ShardFor(ProcessId node, const api::KeyCommand& command) const;
+  // Returns the shards of the process's node that exist, in their order, or a gateway itself.
+  std::vector<ProcessId> ShardsOf(ProcessId process) const;
 
   void RunFor(Duration duration) { queue_.RunUntil(queue_.now() + duration); }
 
@@ -252,6 +272,11 @@ class SimCluster {
 
  private:
   void Add(ProcessId process, const topology::Topology& file);
+  void StartShard(ProcessId process);
+  void CrashShard(ProcessId process, bool torn);
+  void ReplaceDisk(ProcessId shard, const SimStorage* copy);
+  // A node starts the shards that its first one has come to know of.
+  void AddNeededShards(ProcessId first);
   void Deliver(Message message);
   Protocol ProtocolOf(ProcessId process) const;
   Format FirstFormat() const;
@@ -273,6 +298,7 @@ class SimCluster {
   std::vector<ProcessId> gateways_;
   std::map<ProcessId, SimLinks> links_;
   std::map<ProcessId, std::unique_ptr<SimProcess>> processes_;
+  std::map<ProcessId, node::ShardRouter> routers_;
   std::map<ProcessId, SimStorage> backups_;
   std::set<ProcessId> replaced_;
   std::map<ProcessId, std::uint64_t> copies_;

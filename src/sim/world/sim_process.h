@@ -89,6 +89,8 @@ class SimProcess final : private Log, public DiskGauge {
 
   Moment Now() const;
   void StepWallClock(Duration step) { wall_offset_ += step; }
+  // The shards of one node have one monotonic clock. Call this before the first start.
+  void ShareClockOf(const SimProcess& other) { monotonic_offset_ = other.monotonic_offset_; }
   // What its monotonic clock shows then.
   Instant ClockAt(Instant then) const { return then + monotonic_offset_; }
   void SetSyncTime(Duration least, Duration most);

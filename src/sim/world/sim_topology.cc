@@ -16,6 +16,7 @@ topology::Region MakeRegion(std::uint16_t number, const TopologyShape& shape) {
   topology::Region region;
   region.id = {number};
   region.name = "r" + std::to_string(number);
+  region.shards = shape.shards;
   for (std::uint32_t i = 1; i <= shape.nodes; ++i) {
     topology::Node node;
     node.id = {i};
@@ -56,6 +57,16 @@ TopologyShape Widened(TopologyShape shape, Random random) {
   shape.regions = std::min<std::uint16_t>(shape.regions, 2);
   shape.nodes = Draw(random, 7, 10);
   shape.n = std::min(shape.n, 3U);
+  return shape;
+}
+
+TopologyShape Sharded(TopologyShape shape, Random random) {
+  shape.nodes = std::min(shape.nodes, 4U);
+  shape.racks = std::min(shape.racks, shape.nodes);
+  shape.n = std::min(shape.n, shape.nodes);
+  shape.pair_n = std::min(shape.pair_n, shape.nodes);
+  shape.shards = Draw(random, 2, shape.regions == 3 && shape.nodes > 1 ? 2 : 4);
+  shape.partition_bits = std::max(shape.partition_bits, 2U);
   return shape;
 }
 

@@ -23,13 +23,16 @@ struct TopologyShape {
   std::uint32_t pair_n = 3;    // N of the placement of two regions
   unsigned partition_bits = 2;
   std::uint16_t regions = 3;
-  std::uint32_t n = 3;  // N of the placement everywhere
+  std::uint32_t n = 3;       // N of the placement everywhere
+  std::uint32_t shards = 1;  // of each node
 };
 
 // At most 15 nodes a region and 20 in all: what a run costs grows with their square.
 TopologyShape DrawShape(Random& random);
 // Gives each region so many nodes that no preference list has them all.
 TopologyShape Widened(TopologyShape shape, Random random);
+// Gives each node two to four shards, and keeps the system small enough for that.
+TopologyShape Sharded(TopologyShape shape, Random random);
 topology::Topology MakeTopology(const TopologyShape& shape);
 
 inline constexpr PlacementId kHomePlacement{3};

@@ -74,9 +74,7 @@ ExitFigures PlacementExit::Measure(Moment now, const topology::Placement& placem
   ExitFigures figures{placement.id, {}, 0};
   const Instant since =
       std::max(progress.settled_at.value_or(Instant{}), now.monotonic - kEvidenceLasts);
-  for (const NodeId node : replicas_.UnsettledNodes(placement.id, since)) {
-    figures.awaited.push_back(ring_.topology().NameOf(ring_.Process(node)));
-  }
+  figures.awaited = ring_.NamesOf(replicas_.UnsettledNodes(placement.id, since));
   if (progress.settled_at && !progress.goal && figures.awaited.empty()) {
     progress.goal = OnNodes(placement.id);
   }

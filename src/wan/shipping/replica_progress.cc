@@ -261,12 +261,12 @@ crdt::SeenVector ReplicaProgress::OnAnyNode(crdt::PartitionKey key) const {
 
 std::vector<NodeId> ReplicaProgress::UnsettledNodes(PlacementId placement, Instant since) const {
   std::vector<NodeId> nodes;
-  for (const topology::Node& node : ring_.region().nodes) {
-    const auto reports = reports_.find(node.id);
+  for (const NodeId node : ring_.region().Members()) {
+    const auto reports = reports_.find(node);
     const bool is_settled =
         reports != reports_.end() && IsLive(reports->second) && reports->second.asked_at >= since &&
         std::ranges::count(reports->second.hinted, placement, &crdt::PartitionKey::placement) == 0;
-    if (!is_settled) nodes.push_back(node.id);
+    if (!is_settled) nodes.push_back(node);
   }
   return nodes;
 }

@@ -30,7 +30,8 @@ function hintsOf({ status }) {
 function busyOf({ status }) {
   const percent = status?.busy_percent;
   if (percent === undefined) return "–";
-  return percent >= BUSY_PERCENT ? [`${percent} %`, "warn"] : `${percent} %`;
+  const text = `${(status.shards_busy_percent ?? [percent]).join(" · ")} %`;
+  return percent >= BUSY_PERCENT ? [text, "warn"] : text;
 }
 
 function ringOf(region) {

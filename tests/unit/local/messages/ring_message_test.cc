@@ -280,6 +280,7 @@ const std::map<std::string, RingMessage>& Examples() {
         SubscriberCounts{
             origin, 9, {1}, 300, false, 7, true, {{{api::Topic::kPattern, "a", "b", true}, 2}}});
     all.emplace("resend_request", ResendRequest{origin, {4}, 300});
+    all.emplace("writes_heard", WritesHeard{{.placements = {{4}}}, true});
     const ProcessId mover{{1}, Role::kNode, 2};
     all.emplace("key_move_call", KeyMoveCall{mover, origin, 7, 300, {{4}}, 5, "ok"});
     all.emplace("key_move_report",

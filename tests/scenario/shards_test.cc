@@ -1,0 +1,228 @@
+// Written schedules for nodes that have several shards.
+
+#include <gmock/gmock.h>
+
+#include <nlohmann/json.hpp>
+
+#include "api/client_layout.h"
+#include "api/pages.h"
+#include "support/redis_talk.h"
+#include "support/three_replicas.h"
+
+namespace meridian::sim {
+namespace {
+
+using std::chrono::seconds;
+
+constexpr ProcessId kShardedNode{{1}, Role::kNode, 1};
+
+// The home is in the last of four shards.
+ClusterOptions RegionWithShards(std::uint32_t shards, std::uint32_t nodes = 3) {
+  ClusterOptions options;
+  options.topology = MakeTopology({.nodes = nodes,
+                                   .pair_n = nodes,
+                                   .partition_bits = 5,
+                                   .regions = 1,
+                                   .n = nodes,
+                                   .shards = shards});
+  options.topology.namespaces[1].changes_s = 3600;
+  AddHome(options.topology, {1});
+  return options;
+}
+
+api::ClientAnswer AskAllShards(Scenario& s, ProcessId node, const api::Command& command) {
+  const auto body = std::make_shared<Bytes>();
+  s.cluster().Route(node, api::ExchangeOf(command),
+                    [body](Bytes told) { *body = std::move(told); });
+  s.RunFor(std::chrono::milliseconds(20));
+  return *api::DecodeAnswer(*body);
+}
+
+void ChangeShards(Scenario& s, std::uint32_t shards) {
+  topology::Topology next = s.cluster().ring({1}).topology();
+  ++next.epoch.value;
+  next.regions[0].shards = shards;
+  const api::ClientAnswer answer = s.Apply(kShardedNode, next);
+  ASSERT_EQ(answer.status, api::Status::kOk) << answer.message;
+}
+
+bool HaveShardsSettled(Scenario& s) {
+  const api::ClientAnswer page = AskAllShards(s, kShardedNode, api::GetTopology{});
+  return nlohmann::json::parse(page.values.at(0)).at("complete");
+}
+
+struct CommandMessages {
+  int between_nodes = 0;
+  int between_shards = 0;
+};
+
+// What the nodes would have sent anyway, such as gossip, has other types.
+CommandMessages MessagesOfScatteredCommands(std::uint32_t shards) {
+  Scenario s(RegionWithShards(shards));
+  RedisTalk talk(s, kShardedNode);
+  s.RunFor(seconds(2));
+  CommandMessages count;
+  const auto run = [&] {
+    for (int number = 0; number < 960; ++number) {
+      const std::string key = "key" + std::to_string(number);
+      EXPECT_THAT(talk.Send({{"SET", key, "v"}}), testing::ElementsAre("OK"));
+      EXPECT_THAT(talk.Send({{"GET", key}}), testing::ElementsAre("v"));
+    }
+  };
+  run();
+  const std::function<void(const Message&)> note = [&](const Message& message) {
+    if (const auto bundle = UnpackIf<local::Bundle>(message.body)) {
+      for (const Bytes& body : bundle->bodies) note({message.from, message.to, body});
+    } else if (ThreeReplicas::Is<local::Forward, local::Forwarded, local::ForwardGroup,
+                                 local::ForwardedGroup, local::VoteCall, local::BarrierCall,
+                                 local::Decided>(message)) {
+      const bool is_same =
+          ShardOfMember({message.from.number}) == ShardOfMember({message.to.number});
+      ++(is_same ? count.between_nodes : count.between_shards);
+    }
+  };
+  s.cluster().network().SetRewrite([&](const Message& message) {
+    note(message);
+    return message.body;
+  });
+  run();
+  return count;
+}
+
+// Other nodes lead a key's partition in about two of three cases, whichever those are.
+TEST(ShardsTest, ACommandMakesNoMoreMessagesThanWithOneShard) {
+  const CommandMessages one = MessagesOfScatteredCommands(1);
+  const CommandMessages eight = MessagesOfScatteredCommands(8);
+  EXPECT_GT(one.between_nodes, 4000);
+  EXPECT_LE(eight.between_nodes, one.between_nodes);
+  EXPECT_EQ(eight.between_shards, 0);
+}
+
+class ChangeOfShardsTest : public testing::TestWithParam<std::uint32_t> {};
+
+TEST_P(ChangeOfShardsTest, NoCommandFailsAndNoCountIsLost) {
+  Scenario s(RegionWithShards(1, GetParam()));
+  RedisTalk merged(s, kShardedNode);
+  RedisTalk home(s, kShardedNode, {.spaces = {"jobs"}});
+  std::vector<RedisWords> counts;
+  counts.reserve(16);
+  for (int key = 0; key < 16; ++key) counts.push_back({"INCR", "n" + std::to_string(key)});
+  int rounds = 0;
+  for (const std::uint32_t shards : {4U, 3U, 1U, 2U}) {
+    ChangeShards(s, shards);
+    const Instant deadline = s.now() + seconds(60);
+    do {
+      const std::string wanted = std::to_string(++rounds);
+      ASSERT_THAT(merged.Send(counts), testing::Each(wanted)) << shards;
+      ASSERT_EQ(home.Say("INCR n"), wanted) << shards;
+      ASSERT_EQ(AskAllShards(s, kShardedNode, api::GetReadiness{}).message, "") << shards;
+      ASSERT_LT(s.now(), deadline);
+    } while (!HaveShardsSettled(s));
+  }
+  EXPECT_EQ(merged.Say("DBSIZE"), "16");
+  EXPECT_EQ(s.RunUntilQuiet(), "");
+  EXPECT_EQ(s.Violated(), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(Nodes, ChangeOfShardsTest, testing::Values(1U, 3U));
+
+TEST(ShardsTest, ABlockedClientOutlastsItsShard) {
+  Scenario s(RegionWithShards(4));
+  RedisTalk worker(s, kShardedNode, {.patience = seconds(100), .spaces = {"jobs"}});
+  worker.Begin({{"BLPOP", "queue", "0"}});
+  ChangeShards(s, 1);
+  s.RunFor(seconds(20));
+  ASSERT_TRUE(HaveShardsSettled(s));
+  EXPECT_EQ(RedisTalk(s, Scenario::Node(1, 2), {.spaces = {"jobs"}}).Say("RPUSH queue job"), "1");
+  EXPECT_THAT(worker.Await(), testing::ElementsAre("queue job"));
+  s.RunFor(seconds(90));
+  EXPECT_EQ(worker.Say("LLEN queue"), "0");
+}
+
+TEST(ShardsTest, OperatorsAndClientLibrariesSeeOnlyNodes) {
+  Scenario s(RegionWithShards(4));
+  s.Crash(Scenario::Node(1, 3));
+  s.RunFor(seconds(20));
+  const auto status =
+      nlohmann::json::parse(AskAllShards(s, kShardedNode, api::GetStatus{}).values.at(0));
+  EXPECT_EQ(status.at("name"), "r1-1");
+  EXPECT_EQ(status.at("partitions"), 3 * 32);
+  EXPECT_EQ(status.at("serves"), true);
+  EXPECT_EQ(status.at("peers").size(), 2U);
+  EXPECT_EQ(status.at("peers").at("r1-3").at("state"), "down");
+  const api::ClientAnswer layout = AskAllShards(s, kShardedNode, api::GetLayout{});
+  EXPECT_TRUE(api::DecodeClientLayout(layout.values.at(0), {1}));
+  s.Crash(Scenario::Node(1, 2));
+  s.RunFor(seconds(20));
+  EXPECT_THAT(AskAllShards(s, kShardedNode, api::GetReadiness{}).message,
+              testing::EndsWith("not serving: r1-2, r1-3"));
+}
+
+TEST(ShardsTest, ANodeThatHearsOnlyItsOwnShardsSaysSo) {
+  Scenario s(RegionWithShards(4));
+  for (const ProcessId own : s.cluster().ShardsOf(kShardedNode)) {
+    for (const ProcessId other : s.cluster().nodes()) {
+      if (ShardProcess(other, 0) != kShardedNode) s.Cut(other, own);
+    }
+  }
+  s.RunFor(seconds(20));
+  EXPECT_THAT(AskAllShards(s, kShardedNode, api::GetStatus{}).values.at(0),
+              testing::HasSubstr("r1-1 hears no other node of its region"));
+  RedisTalk talk(s, Scenario::Node(1, 2));
+  for (int key = 0; key < 16; ++key) EXPECT_EQ(talk.Say("INCR n" + std::to_string(key)), "1");
+}
+
+TEST(ShardsTest, TheFeedGoesOnWhileAllShardsOfOneNodeAreDown) {
+  Scenario s(RegionWithShards(4));
+  const auto page_after = [&](const Bytes& after) {
+    const api::ClientAnswer answer = s.Ask(kShardedNode, api::ReadChanges{"last", after, true});
+    EXPECT_EQ(answer.status, api::Status::kOk) << answer.message;
+    return *Decode<api::ChangePage>(answer.values.at(0));
+  };
+  const Bytes start = page_after({}).next;
+  s.Crash(Scenario::Node(1, 3));
+  s.RunFor(seconds(20));
+  EXPECT_THAT(page_after(start).rows, testing::IsEmpty());
+  ASSERT_EQ(s.Put(kShardedNode, "key", "v", {.space = "last"}).status, api::Status::kOk);
+  EXPECT_THAT(page_after(start).rows, testing::Not(testing::IsEmpty()));
+}
+
+// The copy of the third node lacks the writes, and its first shard has heard of them.
+TEST(ShardsTest, ANearestReadInAnyShardShowsTheWritesBeforeAMessage) {
+  Scenario s(RegionWithShards(4));
+  const ProcessId behind = Scenario::Node(1, 3);
+  RedisTalk writer(s, kShardedNode);
+  RedisTalk reader(s, behind);
+  ASSERT_EQ(reader.Say("MERIDIAN.READS nearest"), "OK");
+  s.cluster().network().SetRewrite([&](const Message& message) {
+    const bool is_of_rows = ThreeReplicas::Is<local::VoteCall, local::Decided, local::Replicate,
+                                              local::CatchUpRows, local::Bundle>(message);
+    return is_of_rows && ShardProcess(message.to, 0) == behind ? Bytes() : message.body;
+  });
+  int stale = 0;
+  for (int number = 0; number < 24; ++number) {
+    const std::string key = "key" + std::to_string(number);
+    const topology::Ring& ring = s.cluster().ring({1});
+    if (NodeOfMember(ring.ListOf(ring.PartitionOfToken({1}, TokenOf({2}, key)))->nodes[0]).value ==
+        3)
+      continue;
+    ASSERT_EQ(writer.Say("SET " + key + " new"), "OK");
+    stale += reader.Say("GET " + key) == "nil" ? 1 : 0;
+    ASSERT_EQ(writer.Say("PUBLISH news changed"), "0");
+    EXPECT_EQ(reader.Say("GET " + key), "new") << key;
+  }
+  EXPECT_GE(stale, 4);
+}
+
+TEST(ShardsTest, AnUpgradeIsFinalizedBeforeNodesGetShards) {
+  Scenario s({.partition_bits = 4, .regions = 1}, 5, Plant::kNothing, Origin::kFormat5);
+  s.UpgradeAll();
+  s.RunFor(seconds(5));
+  topology::Topology next = s.topology();
+  next.epoch = {2};
+  next.regions[0].shards = 2;
+  EXPECT_THAT(s.Apply(kShardedNode, next).message, testing::HasSubstr("`shards` needs format 6"));
+}
+
+}  // namespace
+}  // namespace meridian::sim

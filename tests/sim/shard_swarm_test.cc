@@ -1,0 +1,38 @@
+// Nodes with shards run under random faults, while their number changes.
+
+#include <gmock/gmock.h>
+
+#include <cstdio>
+
+#include "sim/simulation.h"
+
+namespace meridian::sim {
+namespace {
+
+RunReport RunWithShards(std::uint64_t seed, Plant plant = Plant::kNothing) {
+  // A failed check ends the process, and then this line tells the seed.
+  std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
+  std::fflush(stdout);
+  return RunSeed(seed, {.plant = plant, .shards = true});
+}
+
+TEST(ShardSwarmTest, ThePromisesHold) {
+  std::size_t acknowledged = 0;
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    const RunReport report = RunWithShards(seed);
+    EXPECT_THAT(report.violations, testing::IsEmpty()) << "meridian-sim --shards --seed " << seed;
+    acknowledged += report.figures.acknowledged;
+  }
+  EXPECT_GT(acknowledged, 400U);
+}
+
+// The search begins with the seed that has found the bug last.
+TEST(PlantedBugsInShardsTest, PopsThatAreSettledAtAnotherShardAreFound) {
+  std::vector<std::string> violations;
+  for (std::uint64_t seed = 1; seed < 60 && violations.empty(); ++seed)
+    violations = RunWithShards(seed, Plant::kSettleAtFirstShard).violations;
+  EXPECT_THAT(violations, testing::Not(testing::IsEmpty()));
+}
+
+}  // namespace
+}  // namespace meridian::sim
