@@ -120,15 +120,16 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
       ->envname("MERIDIAN_HINTS_MB");
 }
 
-void AddConnectionOptions(CLI::App& app, ConnectionOptions& options) {
+void AddConnectionOptions(CLI::App& app, Arguments& arguments) {
+  ConnectionOptions& options = arguments.connections;
   app.add_option("--max-connections", options.connections_max,
                  "Connection limit, for HTTP and Redis separately. Each kind gets at most a "
                  "quarter of the limit on open files (default 10000)")
       ->check(CLI::Range(16, 1'000'000))
       ->envname("MERIDIAN_MAX_CONNECTIONS");
-  app.add_option("--connection-threads", options.threads,
+  app.add_option("--connection-threads", arguments.connection_threads,
                  "Threads for the sockets, TLS and parsing of HTTP and Redis. With 0 the main "
-                 "thread does that too (default: half of the cores, at most 8)")
+                 "thread does that too (default: half of the cores or of the shards, at most 8)")
       ->check(CLI::Range(0, 64))
       ->envname("MERIDIAN_CONNECTION_THREADS");
   app.add_option("--sentinel-names", options.sentinel_names,
@@ -183,6 +184,8 @@ int RunNode(const topology::Topology& topology, const topology::Node& node,
   ShardSet shards(arguments, first, security);
   ConnectionOptions connections = arguments.connections;
   connections.shards = first.plan().shards;
+  connections.threads = arguments.connection_threads.value_or(
+      io::DefaultConnectionThreads(std::max(io::AvailableCores(), connections.shards)));
   Process process(node.name, machine, first.DriverOptions(), security, connections);
   const NodeShard::Attachment attachment(first, process.driver());
   process.FollowFormat(machine.formats());
@@ -287,7 +290,7 @@ int main(int argc, char** argv) {
   meridian::apps::AddKeyOptions(app, arguments.keys);
   meridian::apps::AddRedisLoginOptions(app, arguments.keys);
   meridian::apps::AddLimits(app, arguments);
-  meridian::apps::AddConnectionOptions(app, arguments.connections);
+  meridian::apps::AddConnectionOptions(app, arguments);
   // For tests: what is not synced is lost at kill -9 (io/rocksdb/unsynced_env.h).
   app.add_flag("--testing-discard-unsynced", arguments.discard_unsynced)->group("");
   app.failure_message(meridian::apps::UsageError);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,7 +29,8 @@ struct Arguments {
   unsigned cut_seconds = 30;
   std::uint64_t hints_mb = 1024;
   std::uint64_t memory_bytes = io::DefaultMemoryBudget(io::AvailableMemoryBytes());
-  ConnectionOptions connections{io::DefaultConnectionThreads(io::AvailableCores()), 10'000};
+  std::optional<unsigned> connection_threads;  // The default depends on the shards.
+  ConnectionOptions connections{.connections_max = 10'000};
   rocksdb::Env* env = nullptr;  // Only tests have one.
 };
 

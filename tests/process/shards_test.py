@@ -81,7 +81,7 @@ class ShardsTest(SandboxTest):
         self.assertEqual((status["partitions"], len(status["shards_busy_percent"])), (32, 4))
         self.assertLessEqual({name for name in series_of(7201) if "rocksdb" in name},
                              series_of(7101))
-        self.assertEqual(self.shell("meridian status").count("\nus-east-1 "), 2)
+        self.assertEqual(self.shell("meridian status").count("\nus-east-1 "), 1)
         self.shell("meridian audit")
 
     def test_the_number_changes_under_load_and_a_node_restarts(self) -> None:
