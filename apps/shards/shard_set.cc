@@ -69,7 +69,7 @@ void ShardSet::FollowView() {
   const topology::Ring& ring = first_.machine().ring();
   if (is_draining_ || std::exchange(view_, ring.view()) == ring.view()) return;
   const unsigned before = started_;
-  node::ShardMap map(ring);
+  node::ShardMap map(ring, started_);
   while (started_ < map.running_shards()) StartShard();
   if (started_ == 1) return;
   if (started_ > before && arguments_.memory_bytes / started_ < kBudgetBytesOfAShardLeast) {

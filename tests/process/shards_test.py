@@ -101,6 +101,10 @@ class ShardsTest(SandboxTest):
             try:
                 self.apply(topology(4))
                 os.kill(self.box.pid("us-east-3"), signal.SIGKILL)
+                (self.folder / "fewer.yaml").write_text(topology(2))
+                plan = self.shell("meridian topology apply fewer.yaml", 2)
+                self.assertIn("us-east-3 does not answer: the change of shards waits", plan)
+                self.assertIn("its other shards", plan)
                 self.shell("meridian dev up")
                 self.apply(topology(2))
             finally:

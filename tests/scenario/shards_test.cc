@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/client_layout.h"
+#include "api/metrics.h"
 #include "api/pages.h"
 #include "support/redis_talk.h"
 #include "support/three_replicas.h"
@@ -185,6 +186,75 @@ TEST(ShardsTest, TheFeedGoesOnWhileAllShardsOfOneNodeAreDown) {
   EXPECT_THAT(page_after(start).rows, testing::IsEmpty());
   ASSERT_EQ(s.Put(kShardedNode, "key", "v", {.space = "last"}).status, api::Status::kOk);
   EXPECT_THAT(page_after(start).rows, testing::Not(testing::IsEmpty()));
+}
+
+class LowerNumberOfShardsTest : public testing::Test {
+ protected:
+  void Change(
+      std::uint32_t shards, const std::function<void()>& meanwhile = [] {}) {
+    ChangeShards(s_, shards);
+    for (int round = 0; round < 3000 && !HaveShardsSettled(s_); ++round) meanwhile();
+    ASSERT_TRUE(HaveShardsSettled(s_));
+    meanwhile();
+  }
+  void Write() {
+    for (int key = 0; key < 16; ++key) {
+      ASSERT_EQ(s_.Put(kShardedNode, std::to_string(key), "v", {.space = "last"}).status,
+                api::Status::kOk);
+    }
+  }
+  // Returns the keys that have changed since the cursor, and moves it on.
+  std::set<Bytes> Follow(Bytes& cursor) {
+    const api::ClientAnswer answer = s_.Ask(kShardedNode, api::ReadChanges{"last", cursor, true});
+    EXPECT_EQ(answer.message, "");
+    if (answer.status != api::Status::kOk) return {};
+    const api::ChangePage page = *Decode<api::ChangePage>(answer.values.at(0));
+    cursor = page.next;
+    std::set<Bytes> keys;
+    for (const api::ChangedRow& row : page.rows) keys.insert(row.key);
+    return keys;
+  }
+
+  Scenario s_{RegionWithShards(3)};
+};
+
+TEST_F(LowerNumberOfShardsTest, ReadersOfTheFeedOutlastTheNextChange) {
+  Bytes steady;
+  Bytes paused;
+  Bytes late;
+  Follow(steady);
+  Follow(paused);
+  Write();
+  Change(2, [&] { Follow(steady); });
+  EXPECT_EQ(Follow(paused).size(), 16U);
+  Follow(late);
+  Change(2);
+  Write();
+  for (Bytes* const cursor : {&steady, &paused, &late}) EXPECT_EQ(Follow(*cursor).size(), 16U);
+}
+
+TEST_F(LowerNumberOfShardsTest, NoCounterFalls) {
+  RedisTalk talk(s_, kShardedNode);
+  for (int key = 0; key < 32; ++key)
+    ASSERT_EQ(talk.Say("SET k" + std::to_string(key) + " v"), "OK");
+  std::map<std::pair<std::string, std::map<std::string, std::string>>, std::int64_t> counters;
+  const auto scrape = [&] {
+    const api::ClientAnswer answer = AskAllShards(s_, kShardedNode, api::GetMetrics{});
+    const Result<api::MetricSet> set = api::DecodeMetrics(answer.values.at(0));
+    for (const api::Metric& metric : set->metrics) {
+      if (metric.name == "meridian_node_serves") {
+        EXPECT_EQ(metric.value, 1);
+      }
+      if (metric.kind != api::MetricKind::kCounter) continue;
+      const std::int64_t before =
+          std::exchange(counters[{metric.name, metric.labels}], metric.value);
+      EXPECT_GE(metric.value, before) << metric.name;
+    }
+  };
+  scrape();
+  Change(1, scrape);
+  Change(1, scrape);
+  EXPECT_GT(counters.size(), 20U);
 }
 
 // The copy of the third node lacks the writes, and its first shard has heard of them.

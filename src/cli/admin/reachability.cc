@@ -26,17 +26,23 @@ struct Tried {
   std::string name;
   Address http;
   std::vector<std::pair<std::string, Address>> others;
+  std::string id{};  // A process calls itself so once it knows a topology that lacks it.
 };
 
-Tried TriedOf(const topology::Node& node) {
-  Tried tried{"node " + node.name, node.name, node.http, {}};
+Tried TriedOf(RegionId region, const topology::Node& node) {
+  Tried tried{
+      "node " + node.name, node.name, node.http, {}, ToString(NodeProcess(region, node.id))};
   tried.others.emplace_back("ring", node.ring);
   tried.others.emplace_back("client", node.client);
   return tried;
 }
 
-Tried TriedOf(const topology::Gateway& gateway) {
-  Tried tried{"gateway " + gateway.name, gateway.name, gateway.http, {}};
+Tried TriedOf(RegionId region, const topology::Gateway& gateway) {
+  Tried tried{"gateway " + gateway.name,
+              gateway.name,
+              gateway.http,
+              {},
+              ToString(ProcessId{region, Role::kGateway, gateway.id})};
   tried.others.emplace_back("ring", gateway.ring);
   tried.others.emplace_back("wan", gateway.wan);
   return tried;
@@ -65,7 +71,7 @@ std::optional<std::string> TroubleWith(const Tried& tried) {
   if (!reply) return "nothing answers at " + at + " (http)";
   const json status = json::parse(reply->body, nullptr, false);
   const std::string name = status.is_object() ? status.value("name", "") : "";
-  if (name != tried.name) {
+  if (name.empty() || (name != tried.name && name != tried.id)) {
     return "at " + at + " (http) " + (name.empty() ? std::string("something else") : name) +
            " answers";
   }
@@ -77,16 +83,27 @@ std::optional<std::string> TroubleWith(const Tried& tried) {
 }
 
 template <class Process>
-void TryNew(const std::vector<Process>& present, const std::vector<Process>& next,
+void TryNew(RegionId region, const std::vector<Process>& present, const std::vector<Process>& next,
             std::vector<std::string>& unreachable) {
   for (const Process& process : next) {
-    const Tried tried = TriedOf(process);
+    const Tried tried = TriedOf(region, process);
     const auto before = std::ranges::find(present, process.id, &Process::id);
-    if (before != present.end() && AllAddresses(TriedOf(*before)) == AllAddresses(tried)) continue;
+    if (before != present.end() && AllAddresses(TriedOf(region, *before)) == AllAddresses(tried))
+      continue;
     if (const auto trouble = TroubleWith(tried)) {
       unreachable.push_back(tried.what + " cannot be reached: " + *trouble +
                             "; start it with this file, or correct its address");
     }
+  }
+}
+
+// Each node fills shards of its own when their number changes.
+void TryThoseThatStay(const topology::Region& before, const topology::Region& next,
+                      std::vector<std::string>& unreachable) {
+  for (const topology::Node& node : before.nodes) {
+    if (next.NodeOf(node.id) == nullptr || !TroubleWith({"", node.name, node.http, {}})) continue;
+    unreachable.push_back("node " + node.name +
+                          " does not answer: the change of shards waits until it is back");
   }
 }
 
@@ -98,8 +115,9 @@ std::vector<std::string> UnreachableIn(const topology::Topology& present,
   for (const topology::Region& region : next.regions) {
     const topology::Region* found = present.FindRegion(region.id);
     const topology::Region before = found == nullptr ? topology::Region{} : *found;
-    TryNew(before.nodes, region.nodes, unreachable);
-    TryNew(before.gateways, region.gateways, unreachable);
+    TryNew(region.id, before.nodes, region.nodes, unreachable);
+    TryNew(region.id, before.gateways, region.gateways, unreachable);
+    if (before.shards != region.shards) TryThoseThatStay(before, region, unreachable);
   }
   return unreachable;
 }

@@ -16,7 +16,7 @@
 namespace meridian::cli {
 
 // A line for each process of `next` that is new, or has other addresses than in `present`, and
-// cannot be reached, or is another one.
+// cannot be reached, or is another one. Also a line for each node that holds up a change of shards.
 std::vector<std::string> UnreachableIn(const topology::Topology& present,
                                        const topology::Topology& next);
 

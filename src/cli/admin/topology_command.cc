@@ -37,6 +37,7 @@ void Describe(const std::string& file, const topology::Topology& topology) {
   for (const topology::Region& region : topology.regions) {
     std::printf("  region %-12s %zu nodes, %zu gateways", region.name.c_str(), region.nodes.size(),
                 region.gateways.size());
+    if (region.shards > 1) std::printf(", %u shards in each node", region.shards);
     const topology::Region* const source = topology.FindRegion(region.filled_from);
     if (source != nullptr) std::printf(", filled from %s", source->name.c_str());
     std::puts("");

@@ -155,8 +155,9 @@ std::string RegionText(const RegionPlan& region, const PartitionSizes& sizes) {
             FormatNumber(part, 1) + " %), " + BytesText(region, flows, total, sizes) + "\n";
     Table table({"from", "to", "replicas", "bytes"});
     for (const auto& [pair, flow] : flows) {
-      table.Add({NameIn(region, pair.first), NameIn(region, pair.second), FormatCount(flow.copies),
-                 pair.second.value == 0 ? "-" : BytesCell(flow.bytes)});
+      table.Add({NameIn(region, pair.first),
+                 pair.first == pair.second ? "its other shards" : NameIn(region, pair.second),
+                 FormatCount(flow.copies), pair.second.value == 0 ? "-" : BytesCell(flow.bytes)});
     }
     text += table.Text() + "\n";
   }

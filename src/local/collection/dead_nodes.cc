@@ -42,7 +42,9 @@ void DeadNodes::Tick(Moment now) {
     const bool is_left_out = ring_.IsLeftOut(node);
     const bool changes = is_left_out ? !down_since_.contains(node) : is_due;
     if (!changes || !views_.ProposeLeftOut(now, node, !is_left_out)) continue;
-    const std::string name = ring_.topology().NameOf(ring_.Process(node));
+    const ProcessId process = ring_.Process(node);
+    std::string name = ring_.TopologyWith(process)->NameOf(process);
+    if (ring_.ShardOf(node) != 0) name += '/' + std::to_string(ring_.ShardOf(node));
     log_.Write(is_left_out ? Severity::kInfo : Severity::kWarning,
                is_left_out ? "proposing that garbage collection waits for " + name + " again"
                            : "proposing that garbage collection continues without " + name);

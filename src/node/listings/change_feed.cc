@@ -83,6 +83,23 @@ void TellWholeNumbers(std::vector<Bytes>& answers) {
   answers = std::move(told);
 }
 
+// After a change, a member that has left is asked only while it runs and the reader has not drained
+// its journal.
+template <class Places>
+std::vector<NodeId> MembersToAsk(const topology::Ring& ring, const local::Liveness& liveness,
+                                 const Places& places) {
+  std::vector<NodeId> members = ring.Nodes();
+  if (ring.stage() != topology::Stage::kStable) return members;
+  std::erase_if(members, [&](NodeId member) {
+    if (ring.HasNode(member)) return false;
+    const bool is_up = member.value == ring.self().number || liveness.IsUp(member);
+    return !is_up || std::ranges::none_of(places, [member](const auto& at) {
+      return at.node == member && !at.is_drained;
+    });
+  });
+  return members;
+}
+
 }  // namespace
 
 ChangeFeed::NodePlace& ChangeFeed::Cursor::Of(NodeId node) {
@@ -131,7 +148,7 @@ void ChangeFeed::Start(Moment now, RequestTag tag, const api::ReadChanges& read)
 }
 
 void ChangeFeed::AskJournals(Moment now, Reader reader) {
-  const std::vector<NodeId>& nodes = ring_.Nodes();
+  const std::vector<NodeId> nodes = MembersToAsk(ring_, liveness_, reader.cursor.nodes);
   const std::uint64_t id = tickets_.Next();
   const auto rows_max = static_cast<std::uint32_t>(
       reader.cursor.nodes.empty() ? 0 : kChangesOfAPage / nodes.size() + 1);
@@ -158,7 +175,7 @@ void ChangeFeed::Take(Reader& reader, NodeId from, local::JournalPage page) cons
   const bool leaves = !ring_.HasNode(from);
   NodePlace& at = reader.cursor.Of(from);
   at = {from, page.end, at.has_gap || page.has_gap,
-        leaves && !page.has_more && ring_.stage() == topology::Stage::kTransitional};
+        leaves && !page.has_more && ring_.stage() != topology::Stage::kStaging};
   reader.has_more |= page.has_more;
   if (!page.has_more) reader.at_end.insert(from);
   for (api::ChangedRow& row : page.rows) reader.rows.insert(std::move(row));
@@ -173,7 +190,7 @@ void ChangeFeed::OnPage(Moment now, NodeId from, local::JournalPage page) {
 
 std::set<NodeId> ChangeFeed::BehindOf(const Reader& reader) const {
   std::set<NodeId> nodes;
-  for (const NodeId member : ring_.Nodes()) {
+  for (const NodeId member : MembersToAsk(ring_, liveness_, reader.cursor.nodes)) {
     if (!reader.at_end.contains(member)) nodes.insert(ring_.NodeOf(member));
   }
   return nodes;
@@ -181,7 +198,7 @@ std::set<NodeId> ChangeFeed::BehindOf(const Reader& reader) const {
 
 bool ChangeFeed::HasMissed(Reader& reader) const {
   const topology::PreferenceList* const list = ring_.ListOf({reader.space.placement, {0}});
-  const std::vector<NodeId>& nodes = ring_.Nodes();
+  const std::vector<NodeId> nodes = MembersToAsk(ring_, liveness_, reader.cursor.nodes);
   const auto is_gone = [&](const NodePlace& at) {
     return std::ranges::find(nodes, at.node) == nodes.end();
   };

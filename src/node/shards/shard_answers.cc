@@ -95,6 +95,14 @@ api::ClientAnswer JoinedAnswer(std::vector<api::ClientAnswer> answers, JoinAnswe
   return {.values = {join(values)}};
 }
 
+api::ClientAnswer WithoutGauges(const api::ClientAnswer& metrics) {
+  api::MetricSet set;
+  if (metrics.status == api::Status::kOk) set = OrStop(api::DecodeMetrics(metrics.values.at(0)));
+  std::erase_if(set.metrics,
+                [](const api::Metric& metric) { return metric.kind == api::MetricKind::kGauge; });
+  return {.values = {api::EncodeMetrics(set)}};
+}
+
 Bytes JoinStatuses(const std::vector<Bytes>& values) {
   json all;
   for (const Bytes& value : values) JoinField(all, json::parse(value), "");

@@ -17,6 +17,10 @@ using JoinAnswers = Bytes (*)(const std::vector<Bytes>& values);
 // Returns the first refusal, if there is one. Without `join`, the first answer stands for all.
 api::ClientAnswer JoinedAnswer(std::vector<api::ClientAnswer> answers, JoinAnswers join);
 
+// Returns the metrics that a shard adds while it does not serve. Its state says nothing about the
+// node, but no counter may fall.
+api::ClientAnswer WithoutGauges(const api::ClientAnswer& metrics);
+
 // This also joins a section of the status, such as that of the audit.
 Bytes JoinStatuses(const std::vector<Bytes>& values);
 Bytes JoinMetrics(const std::vector<Bytes>& values);

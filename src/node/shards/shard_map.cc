@@ -6,13 +6,15 @@
 
 namespace meridian::node {
 
-ShardMap::ShardMap(const topology::Ring& ring) : partition_bits_(ring.topology().partition_bits) {
+ShardMap::ShardMap(const topology::Ring& ring, unsigned started_shards)
+    : partition_bits_(ring.topology().partition_bits) {
   // A node that comes or goes while the number changes has only the shards of its own topology.
   const NodeId node{ring.self().number};
   while (running_shards_ < ring.running_shards() &&
          ring.TopologyWith(ring.Process(MemberId(node, running_shards_))) != nullptr)
     ++running_shards_;
   serving_shards_ = std::min(ring.serving_shards(), running_shards_);
+  started_shards_ = std::max(started_shards, running_shards_);
   const topology::Topology& topology = ring.topology();
   for (const topology::Namespace& space : topology.namespaces) {
     Space& entry = spaces_[space.name] = {space.id, std::nullopt};

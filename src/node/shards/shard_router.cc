@@ -164,11 +164,14 @@ void ShardRouter::SubmitAdmin(const ShardMap& map, std::shared_ptr<api::Exchange
   std::vector<Share> shares{{0, whole}};
   for (unsigned shard = 1; shard < route.shards; ++shard)
     shares.push_back({shard, api::ExchangeOf(api::Command(*command), whole->command_bytes)});
-  const auto join = [join_answers = route.join](std::vector<Share>& all) {
+  const auto join = [route](std::vector<Share>& all) {
     std::vector<api::ClientAnswer> answers;
     answers.reserve(all.size());
-    for (Share& share : all) answers.push_back(AnswerOfShare(*share.exchange, share.body));
-    return api::EncodeAnswer(JoinedAnswer(std::move(answers), join_answers));
+    for (Share& share : all) {
+      answers.push_back(AnswerOfShare(*share.exchange, share.body));
+      if (share.shard >= route.without_gauges_from) answers.back() = WithoutGauges(answers.back());
+    }
+    return api::EncodeAnswer(JoinedAnswer(std::move(answers), route.join));
   };
   Scatter(std::move(shares), join, std::move(answered));
 }
@@ -184,7 +187,9 @@ ShardRouter::Route ShardRouter::RouteOf(const ShardMap& map, const api::AdminCom
       Overloaded{
           [&](const api::GetStatus&) { return serving(JoinStatuses); },
           [&](const api::BeginAudit&) { return serving(JoinStatuses); },
-          [&](const api::GetMetrics&) { return serving(JoinMetrics); },
+          [&](const api::GetMetrics&) {
+            return Route{0, map.started_shards(), JoinMetrics, map.serving_shards()};
+          },
           [&](const api::GetHotKeys&) { return serving(JoinHotKeys); },
           [&](const api::GetPartitionSizes&) { return serving(JoinSizes); },
           [&](const api::GetEvidence&) { return serving(JoinEvidence); },

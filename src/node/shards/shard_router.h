@@ -40,6 +40,7 @@ class ShardRouter {
     unsigned shard = 0;
     unsigned shards = 1;  // So many from that one on are asked.
     JoinAnswers join = nullptr;
+    unsigned without_gauges_from = kShardsMax;
   };
   struct Share {
     unsigned shard = 0;

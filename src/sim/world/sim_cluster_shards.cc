@@ -40,9 +40,9 @@ void SimCluster::Route(ProcessId node, std::shared_ptr<api::Exchange> exchange,
                                    node::ShardRouter::Answered told) {
     at(ShardProcess(first, shard)).Serve({{}, {}, std::move(own)}, std::move(told));
   };
+  const node::ShardMap map(ring_node(first).ring(), static_cast<unsigned>(ShardsOf(first).size()));
   routers_.try_emplace(first, serve)
-      .first->second.Submit(node::ShardMap(ring_node(first).ring()), std::move(exchange),
-                            std::move(answered));
+      .first->second.Submit(map, std::move(exchange), std::move(answered));
 }
 
 }  // namespace meridian::sim

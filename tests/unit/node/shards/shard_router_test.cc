@@ -44,7 +44,7 @@ class ShardRouterTest : public testing::Test {
   static Bytes KeyIn(unsigned shard) {
     for (int number = 0;; ++number) {
       Bytes key = std::to_string(number);
-      if (PartitionOf(TokenOf({1}, key), 4).value % 4 == shard) return key;
+      if (PartitionOf(meridian::TokenOf(NamespaceId{1}, key), 4).value % 4 == shard) return key;
     }
   }
   static api::KeyCommand PutIn(unsigned shard) { return api::Put{{.key = KeyIn(shard)}}; }
