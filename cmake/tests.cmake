@@ -152,6 +152,7 @@ foreach(folder IN ITEMS wan node sim client cli)
 endforeach()
 # A migration is tested against simulated regions.
 target_link_libraries(unit_cli PRIVATE meridian_sim)
+target_link_libraries(unit_node PRIVATE meridian_sim)
 # Clients of Redis converse with a whole node.
 meridian_test(unit_redis LABEL unit TIMEOUT 60 FOLDERS unit/redis
               LIBRARIES meridian_test_support meridian_redis meridian_node)

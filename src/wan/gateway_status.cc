@@ -25,8 +25,9 @@ api::ClientAnswer NotForGateways() {
 
 }  // namespace
 
+// The first shard of a node stands for those that are just starting.
 bool GatewayNode::Hears(Moment now, NodeId node) const {
-  const auto heard = heard_.find(node);
+  const auto heard = heard_.find(heard_.contains(node) ? node : ring_.NodeOf(node));
   return heard != heard_.end() && now.monotonic - heard->second < kNodeAliveFor;
 }
 

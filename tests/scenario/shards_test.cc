@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include <deque>
 #include <nlohmann/json.hpp>
 
 #include "api/client_layout.h"
@@ -55,17 +56,20 @@ bool HaveShardsSettled(Scenario& s) {
 struct CommandMessages {
   int between_nodes = 0;
   int between_shards = 0;
+  int for_clocks = 0;  // These are among those between nodes.
 };
 
 // What the nodes would have sent anyway, such as gossip, has other types.
 CommandMessages MessagesOfScatteredCommands(std::uint32_t shards) {
   Scenario s(RegionWithShards(shards));
-  RedisTalk talk(s, kShardedNode);
+  std::deque<RedisTalk> talks;
+  for (std::uint32_t node = 1; node <= 3; ++node) talks.emplace_back(s, Scenario::Node(1, node));
   s.RunFor(seconds(2));
   CommandMessages count;
   const auto run = [&] {
     for (int number = 0; number < 960; ++number) {
-      const std::string key = "key" + std::to_string(number);
+      RedisTalk& talk = talks[static_cast<std::size_t>(number % 3)];
+      const std::string key = "key" + std::to_string(number / 3);
       EXPECT_THAT(talk.Send({{"SET", key, "v"}}), testing::ElementsAre("OK"));
       EXPECT_THAT(talk.Send({{"GET", key}}), testing::ElementsAre("v"));
     }
@@ -80,6 +84,8 @@ CommandMessages MessagesOfScatteredCommands(std::uint32_t shards) {
       const bool is_same =
           ShardOfMember({message.from.number}) == ShardOfMember({message.to.number});
       ++(is_same ? count.between_nodes : count.between_shards);
+      const auto forward = UnpackIf<local::Forward>(message.body);
+      if (forward && forward->request == api::EncodeCommand(api::GetClock{})) count.for_clocks += 2;
     }
   };
   s.cluster().network().SetRewrite([&](const Message& message) {
@@ -90,12 +96,15 @@ CommandMessages MessagesOfScatteredCommands(std::uint32_t shards) {
   return count;
 }
 
-// Other nodes lead a key's partition in about two of three cases, whichever those are.
-TEST(ShardsTest, ACommandMakesNoMoreMessagesThanWithOneShard) {
+// Each key is used at all three nodes, so it does not matter which one leads its partition. A write
+// to a peer that has been quiet first asks for its clock, and a lone client leaves eight shards
+// quiet more often than one.
+TEST(ShardsTest, ShardsAddNoMessagesToACommandButQuestionsForClocks) {
   const CommandMessages one = MessagesOfScatteredCommands(1);
   const CommandMessages eight = MessagesOfScatteredCommands(8);
   EXPECT_GT(one.between_nodes, 4000);
-  EXPECT_LE(eight.between_nodes, one.between_nodes);
+  EXPECT_LE(eight.between_nodes - eight.for_clocks, one.between_nodes - one.for_clocks);
+  EXPECT_LT(eight.for_clocks, eight.between_nodes / 50);
   EXPECT_EQ(eight.between_shards, 0);
 }
 

@@ -29,7 +29,7 @@ TEST(ShardSwarmTest, ThePromisesHold) {
 // The search begins with the seed that has found the bug last.
 TEST(PlantedBugsInShardsTest, PopsThatAreSettledAtAnotherShardAreFound) {
   std::vector<std::string> violations;
-  for (std::uint64_t seed = 1; seed < 60 && violations.empty(); ++seed)
+  for (std::uint64_t seed = 8; seed < 60 && violations.empty(); ++seed)
     violations = RunWithShards(seed, Plant::kSettleAtFirstShard).violations;
   EXPECT_THAT(violations, testing::Not(testing::IsEmpty()));
 }

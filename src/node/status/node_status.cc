@@ -19,15 +19,22 @@ bool IsReached(const local::FailureDetector& detector, const local::PeerView& pe
 local::ServesPartition ServingNodes(Moment now, const topology::Ring& ring,
                                     const local::Replica& replica,
                                     const local::FailureDetector& detector) {
-  std::set<NodeId> alive;
-  for (const local::PeerView& peer : detector.View(now.monotonic)) {
-    if (IsReached(detector, peer) && peer.health.CountsAsReplica()) alive.insert(peer.node);
-  }
   // Of itself a node knows which partitions it lacks.
   Health own = detector.own().health;
   own.is_unfilled = false;
-  return [&replica, alive, own, self = NodeId{ring.self().number}](NodeId node,
-                                                                   crdt::PartitionKey key) {
+  const NodeId self{ring.self().number};
+  std::set<NodeId> alive;
+  if (own.CountsAsReplica()) alive.insert(self);
+  // Shards that are just starting must not make all nodes unready at once. So the first shard of a
+  // node, which comes before its others, stands for them, and only a first shard judges those.
+  for (const local::PeerView& peer : detector.View(now.monotonic)) {
+    const bool is_unheard = peer.state == local::PeerState::kAlive && peer.incarnation == 0;
+    const bool is_starting =
+        is_unheard && (ring.shard() != 0 || alive.contains(ring.NodeOf(peer.node)));
+    const bool runs = is_starting || ring.IsLocal(peer.node) || IsReached(detector, peer);
+    if (runs && peer.health.CountsAsReplica()) alive.insert(peer.node);
+  }
+  return [&replica, alive, own, self](NodeId node, crdt::PartitionKey key) {
     return node == self ? own.CountsAsReplica() && !replica.Lacks(key) : alive.contains(node);
   };
 }
