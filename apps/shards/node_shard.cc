@@ -25,7 +25,7 @@ constexpr std::uint64_t kBudgetBytesPerNote = 512;
 // The uses of cached keys take at most 1/64 of the budget, and are cleared within one turn.
 constexpr std::size_t kKeyUsesMax = std::size_t{1} << 22;
 // A summary with a small score index has a few KiB, and twice as many are kept while in use.
-constexpr std::uint64_t kBudgetBytesPerSummary = 32 * 1024;
+constexpr std::uint64_t kBudgetBytesPerSummary = std::uint64_t{32} << 10;
 constexpr std::size_t kReadersOfAShardLeast = 16;
 
 Duration ScriptClock() {

@@ -28,7 +28,7 @@ class ShardSet final : public OtherShards {
   class Threads {
    public:
     Threads(ShardSet& set, Process& process);
-    ~Threads() { Join(); }
+    ~Threads() { Join(); }  // NOLINT(bugprone-exception-escape): see ~ShardThread.
     Threads(const Threads&) = delete;
     Threads& operator=(const Threads&) = delete;
 

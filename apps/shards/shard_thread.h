@@ -36,7 +36,8 @@ class ShardThread {
 
   // The thread starts at once. `arguments` must outlive this object.
   ShardThread(const Arguments& arguments, Setup setup);
-  ~ShardThread() { Join(); }
+  // Without the memory to tell the thread to stop, the process has to end.
+  ~ShardThread() { Join(); }  // NOLINT(bugprone-exception-escape)
   ShardThread(const ShardThread&) = delete;
   ShardThread& operator=(const ShardThread&) = delete;
 

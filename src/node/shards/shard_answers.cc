@@ -39,9 +39,10 @@ void JoinNumber(json& all, const json& own, std::string_view name) {
 void JoinField(json& all, const json& own, std::string_view name) {
   if (all.is_null()) {
     all = own;
-  } else if (own.is_null() || IsAmong(name, {"clock", "disk", "format", "backups"})) {
     return;
-  } else if (name == "homes" || name == "problems") {
+  }
+  if (own.is_null() || IsAmong(name, {"clock", "disk", "format", "backups"})) return;
+  if (name == "homes" || name == "problems") {
     for (const auto& [inner, value] : own.items()) all.emplace(inner, value);
   } else if (all.is_object()) {
     for (const auto& [inner, value] : own.items()) JoinField(all[inner], value, inner);

@@ -117,7 +117,7 @@ TEST_F(ShardRouterTest, AllPiecesOfAPageFollowTheFirst) {
   EXPECT_THAT(Submit(api::RestoreBackup{1, 0, "", true}), ElementsAre(0));
   EXPECT_THAT(Submit(api::ReadRootedBackup{{{{1}, {5}}}}), ElementsAre(1));
   const auto step = [](api::HomeBackupStep::Kind kind) {
-    return api::RestoreHome{{1, 0, Encode(api::HomeBackupStep{kind}), true}};
+    return api::RestoreHome{{1, 0, Encode(api::HomeBackupStep{kind, {NamespaceId{4}}}), true}};
   };
   EXPECT_THAT(Submit(step(api::HomeBackupStep::Kind::kAwait)), ElementsAre(0, 1, 2, 3));
   EXPECT_THAT(Submit(step(api::HomeBackupStep::Kind::kBegin)), ElementsAre(0));
