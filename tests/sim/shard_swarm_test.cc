@@ -26,6 +26,12 @@ TEST(ShardSwarmTest, ThePromisesHold) {
   EXPECT_GT(acknowledged, 400U);
 }
 
+// The region waited for shards that would have started only with its first view.
+TEST(ShardSwarmTest, ARegionGetsMoreShardsBeforeItHasJoined) {
+  for (const std::uint64_t seed : {99082U, 99090U})
+    EXPECT_THAT(RunWithShards(seed).violations, testing::IsEmpty()) << seed;
+}
+
 // The search begins with the seed that has found the bug last.
 TEST(PlantedBugsInShardsTest, PopsThatAreSettledAtAnotherShardAreFound) {
   std::vector<std::string> violations;

@@ -241,9 +241,11 @@ void ViewChange::Adopt(Moment now, View view) {
   next_notice_ = now.monotonic + options_.interval;
 }
 
-// Of those that would know it if there was one.
+// Of those that would know it if there was one. Shards beyond those of the file start only once
+// their node has a view.
 bool ViewChange::NobodyHasView(Moment now, const topology::Region& region) const {
   return std::ranges::all_of(region.Members(), [&](NodeId member) {
+    if (region.shards > 1 && ShardOfMember(member) >= ring_.region().shards) return true;
     const auto said = viewless_.find(ring_.Process(member));
     return member.value == ring_.self().number ||
            (said != viewless_.end() && now.monotonic - said->second <= 3 * options_.interval);
