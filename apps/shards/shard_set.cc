@@ -93,7 +93,6 @@ void ShardSet::StartShard() {
   options.self = plan.member();
   options.shard = shard;
   options.peers = peers.endpoints;
-  options.shards = peers.shards;
   const auto keys = options.keys ? std::make_shared<io::RingKeys>(*options.keys) : nullptr;
   options.keys = keys;
   const auto failed = [this](const Error& error) {

@@ -110,7 +110,7 @@ void ShardThread::Deliver(zmq::message_t frame, std::string user) {
 void ShardThread::SetPeers(RingPeerList peers) {
   boost::asio::post(loop_, [this, peers = std::move(peers)] {
     if (setup_.ring_keys) setup_.ring_keys->SetProcesses(peers.names);
-    ring_->SetPeers(peers.endpoints, peers.shards);
+    ring_->SetPeers(peers.endpoints);
   });
 }
 

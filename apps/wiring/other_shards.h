@@ -20,7 +20,6 @@ namespace meridian::apps {
 struct RingPeerList {
   std::map<ProcessId, std::string> endpoints;
   std::map<ProcessId, std::string> names;
-  unsigned shards = 1;  // Each node runs so many.
 };
 
 class OtherShards {

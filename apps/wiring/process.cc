@@ -206,7 +206,6 @@ bool Process::OpenRing(const topology::Topology& file, const topology::Ring& rin
   ListPeers(ring);
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
                                peer_list_.endpoints};
-  options.shards = peer_list_.shards;
   if (OtherShards* const others = other_shards_) {
     options.pass_message = [others](unsigned shard, Message message) {
       others->Pass(shard, std::move(message));
@@ -286,12 +285,12 @@ void Process::FollowView(const topology::Ring& ring) {
   }
   if (!ring_peers_->TakeChange()) return;
   ListPeers(ring);
-  ring_->SetPeers(peer_list_.endpoints, peer_list_.shards);
+  ring_->SetPeers(peer_list_.endpoints);
   if (other_shards_ != nullptr) other_shards_->SetPeers(peer_list_);
 }
 
 void Process::ListPeers(const topology::Ring& ring) {
-  peer_list_ = {ZmqEndpoints(ring_peers_->ToDial()), NamesInRing(ring), ring.running_shards()};
+  peer_list_ = {ZmqEndpoints(ring_peers_->ToDial()), NamesInRing(ring)};
 }
 
 // Before any socket binds: nobody would judge who connects.

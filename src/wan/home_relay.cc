@@ -34,11 +34,14 @@ void HomeRelay::SendAnswer(Moment now, local::HomeAnswer answer) {
   host_.ask_region(now, region, RegionHomeAnswer{std::move(answer)});
 }
 
+// A shard that no topology has any more still finishes the requests of its node's clients.
 void HomeRelay::DeliverAnswer(const local::HomeAnswer& answer) {
+  const auto runs = [&](NodeId member) { return ring_.region().NodeOf(member) != nullptr; };
   const NodeId node{answer.asker.number};
-  if (answer.asker != ring_.Process(node) || std::ranges::count(ring_.Nodes(), node) == 0) return;
+  if (answer.asker != ring_.Process(node)) return;
+  if (!runs(node) && std::ranges::count(ring_.Nodes(), node) == 0) return;
   const NodeId to = answer.hold.empty() ? node : answer.hold.node;
-  if (ring_.HasNode(ring_.NodeOf(to))) turn_.Send(ring_.Process(to), local::Pack(answer));
+  if (runs(to)) turn_.Send(ring_.Process(to), local::Pack(answer));
 }
 
 void HomeRelay::SendLog(Moment now, local::HomeLogMessage message) {

@@ -68,16 +68,13 @@ TEST_F(ZmqRingTest, EachShardGetsItsOwnMessagesThroughOnePort) {
       {.self = shard_of(kOne, 1),
        .peers = {{kTwo, kTwoAddress}},
        .shard = 1,
-       .shards = 2,
        .pass_message = [&](unsigned, Message message) { passed.push_back(std::move(message)); }},
       at_one_);
   const auto second =
-      Open({.self = shard_of(kTwo, 1), .peers = {{kOne, kOneAddress}}, .shard = 1, .shards = 2},
-           at_second);
+      Open({.self = shard_of(kTwo, 1), .peers = {{kOne, kOneAddress}}, .shard = 1}, at_second);
   const auto first = Open({.self = kTwo,
                            .bind = kTwoAddress,
                            .peers = {{kOne, kOneAddress}},
-                           .shards = 2,
                            .pass_frame =
                                [&](unsigned, const zmq::message_t& frame, const std::string& user) {
                                  second->TakeFrame(frame.to_string_view(), user);
@@ -86,7 +83,7 @@ TEST_F(ZmqRingTest, EachShardGetsItsOwnMessagesThroughOnePort) {
   sender->Send({.to = shard_of(kTwo, 1), .body = "a", .mark = 7});
   sender->Send({.to = kTwo, .body = "b"});
   sender->Send({.to = shard_of(kTwo, 1), .body = "c"});
-  sender->Send({.to = shard_of(kTwo, 2), .body = "for nobody"});
+  sender->Send({.to = shard_of(kTwo, kShardsMax), .body = "for nobody"});
   sender->Send({.to = kOne, .body = "for the own node"});
   sender->Flush();
   ASSERT_TRUE(RunUntil([&] { return at_second.size() == 2 && at_two_.size() == 1; }));
@@ -98,6 +95,20 @@ TEST_F(ZmqRingTest, EachShardGetsItsOwnMessagesThroughOnePort) {
   EXPECT_EQ(passed.size(), 1U);
   EXPECT_EQ(sender->counters().frames_sent, 2U);
   EXPECT_EQ(sender->counters().messages_dropped, 1U);
+}
+
+TEST_F(ZmqRingTest, ANodeWithAHighIdIsNotTakenForAShard) {
+  const ProcessId high = NodeProcess(kOne.region, MemberId({kOne.number}, 1));
+  const auto one =
+      Open({.self = kOne, .bind = kOneAddress, .peers = {{high, kTwoAddress}}}, at_one_);
+  const auto two =
+      Open({.self = high, .bind = kTwoAddress, .peers = {{kOne, kOneAddress}}}, at_two_);
+  one->Send({.to = high, .body = "there"});
+  two->Send({.to = kOne, .body = "back"});
+  one->Flush();
+  two->Flush();
+  ASSERT_TRUE(RunUntil([&] { return at_one_.size() == 1 && at_two_.size() == 1; }));
+  EXPECT_EQ(at_one_[0].from, high);
 }
 
 TEST_F(ZmqRingTest, AMessageThatMayWaitSharesTheNextFrame) {

@@ -84,18 +84,18 @@ ZmqRing::ZmqRing(asio::io_context& loop, zmq::context_t& context, Options option
                        ? options_.self
                        : NodeProcess(options_.self.region, NodeOfMember({options_.self.number}))),
       self_(std::make_shared<ZmqRing*>(this)) {
-  SetPeers(options_.peers, options_.shards);
+  SetPeers(options_.peers);
 }
 
-std::optional<std::pair<ProcessId, unsigned>> ZmqRing::PlaceOf(ProcessId member) const {
-  if (options_.shards == 1 || member.role != Role::kNode) return std::pair(member, 0U);
+// The topology's number of shards is no bound, because a removed shard still serves its clients.
+std::pair<ProcessId, unsigned> ZmqRing::PlaceOf(ProcessId member) const {
   const unsigned shard = ShardOfMember({member.number});
-  if (shard >= options_.shards) return std::nullopt;
-  return std::pair(NodeProcess(member.region, NodeOfMember({member.number})), shard);
+  const bool may_be_shard = member.role == Role::kNode && shard != 0 && shard < kShardsMax;
+  if (!may_be_shard || member == own_process_ || peers_.contains(member)) return {member, 0};
+  return {NodeProcess(member.region, NodeOfMember({member.number})), shard};
 }
 
-void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers, unsigned shards) {
-  options_.shards = shards;
+void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers) {
   std::erase_if(peers_, [&](const auto& known) {
     const auto wanted = peers.find(known.first);
     if (wanted != peers.end() && wanted->second == known.second.endpoint) return false;
@@ -111,10 +111,10 @@ void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers, unsigned s
 }
 
 void ZmqRing::Send(Message message) {
-  const auto place = PlaceOf(message.to);
-  if (place && place->first == own_process_ && options_.pass_message)
-    return options_.pass_message(place->second, std::move(message));
-  const auto found = place ? peers_.find(place->first) : peers_.end();
+  const auto [process, shard] = PlaceOf(message.to);
+  if (process == own_process_ && options_.pass_message)
+    return options_.pass_message(shard, std::move(message));
+  const auto found = peers_.find(process);
   if (found == peers_.end() || message.body.size() > kFrameBytesMax - kFrameOverheadMax) {
     ++counters_.messages_dropped;
     return;
@@ -126,14 +126,14 @@ void ZmqRing::Send(Message message) {
     if (!peer.queue.empty()) DropQueue(peer);  // of a view that is over: it would be refused
   }
   peer.view = message.view;
-  peer.marks[place->second] = std::max(peer.marks[place->second], message.mark);
+  peer.marks[shard] = std::max(peer.marks[shard], message.mark);
   if ((peer.blocked || peer.congested) &&
       peer.queue_bytes + message.body.size() > options_.queue_bytes_max) {
     DropQueue(peer);
   }
   peer.queue_bytes += message.body.size() + sizeof(Bytes);
   peer.queue.push_back(std::move(message.body));
-  peer.shards.push_back(static_cast<std::uint8_t>(place->second));
+  peer.shards.push_back(static_cast<std::uint8_t>(shard));
   message.may_wait&& peer.queue_bytes < kWaitingBytesMax ? FlushLater() : List(peer);
 }
 
@@ -323,8 +323,7 @@ void ZmqRing::TakeFrame(ByteView bytes, const std::string& user) {
     return;
   }
   if (frame->system != options_.system) return RefuseForeign(*frame);
-  const auto place = PlaceOf(frame->from);
-  const auto sender = place ? peers_.find(place->first) : peers_.end();
+  const auto sender = peers_.find(PlaceOf(frame->from).first);
   if (sender == peers_.end()) {
     ++counters_.frames_unknown;
     return;

@@ -72,8 +72,7 @@ class ZmqRing final : public Transport {
     int frames_received_max = 256;  // This many wait for the machine's thread, of each peer.
     ConnectionGuard::Refused refused = [](const std::string&, const std::string&) {};
     std::chrono::milliseconds wait_max{2};
-    unsigned shard = 0;   // This is that of `self`.
-    unsigned shards = 1;  // Each node of the region runs so many.
+    unsigned shard = 0;  // This is that of `self`.
     // These two take what is for another shard of this node. The first is called within Send.
     std::function<void(unsigned shard, Message)> pass_message = nullptr;
     std::function<void(unsigned shard, zmq::message_t frame, std::string user)> pass_frame =
@@ -101,7 +100,7 @@ class ZmqRing final : public Transport {
   // that were made with outdated ones. No message is lost.
   Result<Done> Rebind();
   // From now on these are the others; who is new is connected when there is something to say.
-  void SetPeers(const std::map<ProcessId, std::string>& peers, unsigned shards = 1);
+  void SetPeers(const std::map<ProcessId, std::string>& peers);
   // Takes a frame that has arrived for this shard. `user` is who has proved to have sent it.
   void TakeFrame(ByteView bytes, const std::string& user);
   void Speak(Protocol protocol) { options_.speaks = protocol; }
@@ -142,8 +141,8 @@ class ZmqRing final : public Transport {
   void OnWritable(Peer& peer);
   void DropQueue(Peer& peer);
   void Drain();
-  // Returns the process that runs the member, and its shard there, or nothing for an unknown shard.
-  std::optional<std::pair<ProcessId, unsigned>> PlaceOf(ProcessId member) const;
+  // Returns the process that runs the member, and its shard there.
+  std::pair<ProcessId, unsigned> PlaceOf(ProcessId member) const;
   void RefuseForeign(const PeerFrame& frame);
 
   asio::io_context& loop_;
