@@ -353,8 +353,8 @@ void RingNode::TellProgress(Moment now) {
   detector_.SetHealth(health());
   view_change_.SetAbstains(health().is_unfilled);
   const bool has_hints = !ring_.HasSelf() && hints_.total().rows() != 0;  // it may not be stopped
-  const bool is_filled =
-      bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() && ordering_.learner().HasLearned();
+  const bool is_filled = bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() &&
+                         ordering_.learner().HasLearned() && !ordering_.IsHandingOver();
   view_change_.SetProgress(now, is_filled, partition_handoff_.IsDone() && !has_hints);
 }
 

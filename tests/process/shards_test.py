@@ -11,7 +11,7 @@ from pathlib import Path
 from tests.harness.case import NAMESPACES, SandboxTest
 from tests.harness.checks import eventually
 from tests.harness.layout import REGIONS, region_of, topology_text
-from tests.harness.resp import Connection, Reply
+from tests.harness.resp import Connection
 from tests.harness.web import fetch_json, fetch_metrics
 
 KEYS = [f"key{number}" for number in range(200)]
@@ -38,28 +38,6 @@ def values(client: Connection) -> list[bytes | None]:
 
 def series_of(port: int) -> set[str]:
     return {name.partition("{")[0] for name in fetch_metrics(port)}
-
-
-class Counter:
-    """Knows what a key may hold that one client increments.
-
-    A write can end in doubt when its partition leaves its sequencer. No other error is allowed."""
-
-    def __init__(self) -> None:
-        self.least = self.most = self.doubts = 0
-
-    def note(self, reply: Reply) -> None:
-        self.most += 1
-        if isinstance(reply, int):
-            self.least += 1
-            self.check(reply)
-            self.least = reply
-            return
-        self.doubts += 1
-        assert "perhaps done" in repr(reply) and self.doubts <= 3, reply
-
-    def check(self, value: int) -> None:
-        assert self.least <= value <= self.most, (self.least, value, self.most)
 
 
 class ShardsTest(SandboxTest):
@@ -110,14 +88,13 @@ class ShardsTest(SandboxTest):
         self.system(topology(1))
         stop = threading.Event()
 
-        def count(port: int) -> list[Counter]:
-            merged, home = self.connect(port), self.home(port)
-            counters = [Counter() for _ in range(33)]
+        def count(port: int) -> int:
+            merged, home, rounds = self.connect(port), self.home(port), 0
             while not stop.is_set():
-                replies = merged.pipeline([("INCR", f"{port}:{key}") for key in KEYS[:32]])
-                for counter, reply in zip(counters, [*replies, home.call("INCR", port)]):
-                    counter.note(reply)
-            return counters
+                rounds += 1
+                replies = merged.many([("INCR", f"{port}:{key}") for key in KEYS[:32]])
+                self.assertEqual({*replies, home("INCR", port)}, {rounds})
+            return rounds
 
         with ThreadPoolExecutor() as pool:
             loads = {port: pool.submit(count, port) for port in (EAST, EAST + 1)}
@@ -134,8 +111,7 @@ class ShardsTest(SandboxTest):
                 stop.set()
         last = self.connect(EAST + 2)
         for port, load in loads.items():
-            for key, counter in zip(KEYS[:32], load.result()):
-                counter.check(int(last("GET", f"{port}:{key}")))
+            self.assertEqual(int(last("GET", f"{port}:{KEYS[5]}")), load.result())
         self.shell("meridian audit")
         self.shell("meridian dev down")
         log = (self.folder / "home/logs/us-east-1.log").read_text()

@@ -136,6 +136,65 @@ TEST_P(ChangeOfShardsTest, NoCommandFailsAndNoCountIsLost) {
 
 INSTANTIATE_TEST_SUITE_P(Nodes, ChangeOfShardsTest, testing::Values(1U, 3U));
 
+// Each node has a client whose writes are under way at almost any moment. Turns of uneven length
+// let the views reach the sequencers at different times.
+class HandoverTest : public testing::Test {
+ protected:
+  struct CountingClient {
+    RedisTalk talk;
+    std::vector<RedisWords> counts{};
+    int rounds = 0;
+  };
+
+  HandoverTest() {
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      clients_.push_back({RedisTalk(s_, Scenario::Node(1, node))});
+      for (std::uint32_t key = 0; key < 16; ++key)
+        clients_.back().counts.push_back({"INCR", std::to_string(node * 100 + key)});
+    }
+  }
+
+  void CountUntilSettled() {
+    for (const ProcessId member : s_.cluster().nodes()) s_.Slow(member, kLongestTurn);
+    const Instant deadline = s_.now() + seconds(60);
+    do {
+      for (int step = 0; step < 300 && !HasFailure(); ++step) {
+        for (CountingClient& client : clients_) GoOn(client);
+        s_.RunFor(std::chrono::milliseconds(1));
+      }
+      ASSERT_LT(s_.now(), deadline);
+    } while (!HasFailure() && !HaveShardsSettled(s_));
+  }
+
+  static void GoOn(CountingClient& client) {
+    if (client.talk.IsWaiting()) return;
+    EXPECT_THAT(client.talk.Await(), testing::Each(std::to_string(client.rounds++)));
+    client.talk.Begin(client.counts);
+  }
+
+  static constexpr Duration kLongestTurn = std::chrono::milliseconds(3);
+  Scenario s_{RegionWithShards(1)};
+  std::deque<CountingClient> clients_;
+};
+
+TEST_F(HandoverTest, NoWriteEndsInDoubtWhenItsPartitionChangesItsShard) {
+  for (const std::uint32_t shards : {2U, 3U, 1U}) {
+    ChangeShards(s_, shards);
+    CountUntilSettled();
+  }
+  EXPECT_GT(clients_.front().rounds, 30);
+}
+
+TEST_F(HandoverTest, NoWriteEndsInDoubtWhenItsPartitionGoesToNewNodes) {
+  topology::Topology next = s_.topology();
+  ++next.epoch.value;
+  next.regions[0].nodes = RegionWithShards(1, 9).topology.regions[0].nodes;
+  for (std::uint32_t node = 4; node <= 9; ++node) s_.Join(Scenario::Node(1, node), next);
+  ASSERT_EQ(s_.Apply(kShardedNode, next).message, "");
+  CountUntilSettled();
+  EXPECT_GT(clients_.front().rounds, 10);
+}
+
 TEST(ShardsTest, ABlockedClientOutlastsItsShard) {
   Scenario s(RegionWithShards(4));
   RedisTalk worker(s, kShardedNode, {.patience = seconds(100), .spaces = {"jobs"}});
@@ -147,6 +206,26 @@ TEST(ShardsTest, ABlockedClientOutlastsItsShard) {
   EXPECT_THAT(worker.Await(), testing::ElementsAre("queue job"));
   s.RunFor(seconds(90));
   EXPECT_EQ(worker.Say("LLEN queue"), "0");
+}
+
+// After the second change, neither the present topology nor the former one has the shard.
+TEST(ShardsTest, ARequestToADistantHomeOutlastsItsShardByTwoChanges) {
+  ClusterOptions options;
+  options.topology =
+      MakeTopology({.nodes = 3, .partition_bits = 5, .regions = 2, .n = 3, .shards = 4});
+  AddHome(options.topology, {2});
+  Scenario s(options);
+  RedisTalk talk(s, kShardedNode, {.patience = seconds(100), .spaces = {"jobs"}});
+  ASSERT_EQ(talk.Say("INCR n"), "1");
+  s.CutRegions(1, 2);
+  talk.Begin({{"INCR", "n"}});
+  for (int change = 0; change < 2; ++change) {
+    ChangeShards(s, 1);
+    s.RunFor(seconds(6));
+  }
+  ASSERT_EQ(s.cluster().ring_node(kShardedNode).ring().running_shards(), 1U);
+  s.Heal();
+  EXPECT_THAT(talk.Await(), testing::ElementsAre("2"));
 }
 
 TEST(ShardsTest, OperatorsAndClientLibrariesSeeOnlyNodes) {

@@ -224,7 +224,11 @@ void ViewChange::Adopt(Moment now, View view) {
   turn_.SetView(view_.number);
   own_ = {view_.number, false, false};
   notices_.clear();
-  heard_at_.clear();
+  up_at_adoption_ = {ring_.self()};
+  for (const auto& [peer, at] : std::exchange(heard_at_, {})) {
+    if (peer.role == Role::kNode && now.monotonic - at <= 3 * options_.interval)
+      up_at_adoption_.push_back(peer);
+  }
   told_.clear();
   adopted_at_ = now.monotonic;
   had_time_ = false;
@@ -396,6 +400,16 @@ bool ViewChange::MostNewHaveLearned(crdt::PartitionKey key) const {
   return know >= primaries.size() - primaries.size() / 2;
 }
 
+// A node that has lost a partition is filled once it knows what became of its last batch there. It
+// can find that out only while it has a vote, and would otherwise answer "perhaps done". No data
+// depends on it, so the wait is short.
+bool ViewChange::WaitsForFormerSequencers() const {
+  return !had_time_ && std::ranges::any_of(up_at_adoption_, [&](ProcessId node) {
+    const auto notice = notices_.find(node);
+    return notice == notices_.end() || !notice->second.filled;
+  });
+}
+
 bool ViewChange::IsGateOpen() const {
   if (view_.stage == Stage::kStaging) {
     return std::ranges::all_of(gaining_, [&](NodeId node) {
@@ -403,7 +417,7 @@ bool ViewChange::IsGateOpen() const {
       return notice != notices_.end() && notice->second.filled;
     });
   }
-  return view_.stage == Stage::kTransitional &&
+  return view_.stage == Stage::kTransitional && !WaitsForFormerSequencers() &&
          std::ranges::all_of(ring_.Partitions(), [&](crdt::PartitionKey key) {
            return ring_.AlsoWrittenTo(key) == nullptr ||
                   (MostFormerKnow(key) && MostNewHaveLearned(key));

@@ -148,6 +148,7 @@ class ViewChange final : public Part {
   bool IsGateOpen() const;
   bool MostFormerKnow(crdt::PartitionKey key) const;
   bool MostNewHaveLearned(crdt::PartitionKey key) const;
+  bool WaitsForFormerSequencers() const;
   std::vector<ProcessId> Peers() const;
   void SendNotices() { SendNotices(Peers()); }
   void SendNotices(const std::vector<ProcessId>& peers);
@@ -170,6 +171,7 @@ class ViewChange final : public Part {
   Instant adopted_at_{};                   // or started
   BatchId own_after_;                      // own_ counts when this is durable
   bool had_time_ = false;                  // everybody who is up has spoken in this view
+  std::vector<ProcessId> up_at_adoption_;  // These nodes were heard shortly before this view.
   std::optional<topology::StartFile> start_file_;
   std::map<ProcessId, Instant> viewless_;  // who said last when that it has no view
   std::set<NodeId> gaining_;               // of this view, while it is staging

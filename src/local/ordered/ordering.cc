@@ -180,6 +180,13 @@ void Ordering::FollowView(Moment now) {
   for (auto& [partition, sequencer] : sequencers_) sequencer.FollowView();
 }
 
+bool Ordering::IsHandingOver() const {
+  return ring_.stage() == topology::Stage::kTransitional &&
+         std::ranges::any_of(active_, [&](const Sequencer* sequencer) {
+           return !ring_.IsMine(sequencer->partition());
+         });
+}
+
 void Ordering::Tick(Moment now) {
   learner_.Tick(now);
   for (const std::uint64_t id : deadlines_.DueBy(now.monotonic)) {

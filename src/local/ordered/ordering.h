@@ -66,6 +66,8 @@ class Ordering final : public Part {
     const Sequencer* const own = sequencers_.Find(partition);
     return own != nullptr && now < own->slow_until();
   }
+  // Whether this node is still finding out what became of a batch in a partition that it has lost.
+  bool IsHandingOver() const;
   std::uint64_t takeovers() const { return context_.takeovers; }
 
  private:
