@@ -38,6 +38,11 @@ target_compile_definitions(meridian_test_options INTERFACE
   MERIDIAN_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 target_sources(meridian_test_options INTERFACE
   ${PROJECT_SOURCE_DIR}/tests/support/runtime/sanitizer_defaults.cc)
+if(MERIDIAN_SANITIZE)
+  foreach(app IN ITEMS meridian meridiand meridian_gateway)
+    target_sources(app_${app} PRIVATE ${PROJECT_SOURCE_DIR}/tests/support/runtime/sanitizer_defaults.cc)
+  endforeach()
+endif()
 # Under the sanitizers the tests' own code takes a third less time to compile unoptimised; what they
 # test is optimised all the same.
 target_compile_options(meridian_test_options INTERFACE $<$<CONFIG:Debug>:-O0>)

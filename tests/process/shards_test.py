@@ -43,7 +43,15 @@ def series_of(port: int) -> set[str]:
 class ShardsTest(SandboxTest):
     def system(self, text: str, options: str = "") -> None:
         self.up(text, f"--no-wan-emulation {options}")
+        self.addCleanup(self.check_for_races)
         self.box.await_newest_format()
+
+    def check_for_races(self) -> None:
+        """Servers that were built with ThreadSanitizer report to their logs, and go on."""
+        self.box.run("dev", "down")
+        for log in (self.folder / "home/logs").iterdir():
+            report = log.read_text().partition("ThreadSanitizer")[2]
+            self.assertEqual(report[:6000], "", log.name)
 
     def apply(self, text: str) -> None:
         (self.folder / "next.yaml").write_text(text)

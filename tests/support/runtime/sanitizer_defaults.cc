@@ -26,6 +26,7 @@ const char* __tsan_default_suppressions() {
          "race:libspdlog.so\n"
          "called_from_lib:liblz4.so\n"   // Only RocksDB calls it, for blocks that its cache shares.
          "called_from_lib:libzstd.so\n"  // RocksDB shares its blocks and its contexts, too.
+         "called_from_lib:libsodium.so\n"  // ZeroMQ has it encrypt frames on its own thread.
          "called_from_lib:libzmq.so\n"
          "called_from_lib:librocksdb.so\n";
 }
