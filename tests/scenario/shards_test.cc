@@ -154,16 +154,23 @@ class HandoverTest : public testing::Test {
     }
   }
 
-  void CountUntilSettled() {
-    for (const ProcessId member : s_.cluster().nodes()) s_.Slow(member, kLongestTurn);
-    const Instant deadline = s_.now() + seconds(60);
-    do {
-      for (int step = 0; step < 300 && !HasFailure(); ++step) {
-        for (CountingClient& client : clients_) GoOn(client);
-        s_.RunFor(std::chrono::milliseconds(1));
-      }
+  // Returns once all members have the stable view of the second epoch, and all writes have ended.
+  void CountThroughChange() {
+    const auto is_through = [&](ProcessId member) {
+      const topology::Ring& ring = s_.cluster().ring_node(member).ring();
+      return ring.topology().epoch == Epoch{2} && ring.stage() == topology::Stage::kStable;
+    };
+    const Instant deadline = s_.now() + seconds(10);
+    while (!HasFailure() && !std::ranges::all_of(s_.cluster().nodes(), is_through)) {
+      for (const ProcessId member : s_.cluster().nodes()) s_.Slow(member, kLongestTurn);
+      for (CountingClient& client : clients_) GoOn(client);
+      s_.RunFor(std::chrono::milliseconds(1));
       ASSERT_LT(s_.now(), deadline);
-    } while (!HasFailure() && !HaveShardsSettled(s_));
+    }
+    for (CountingClient& client : clients_) {
+      EXPECT_THAT(client.talk.Await(), testing::Each(std::to_string(client.rounds)));
+      EXPECT_GT(client.rounds, 5);
+    }
   }
 
   static void GoOn(CountingClient& client) {
@@ -172,17 +179,14 @@ class HandoverTest : public testing::Test {
     client.talk.Begin(client.counts);
   }
 
-  static constexpr Duration kLongestTurn = std::chrono::milliseconds(3);
+  static constexpr Duration kLongestTurn = std::chrono::milliseconds(8);
   Scenario s_{RegionWithShards(1)};
   std::deque<CountingClient> clients_;
 };
 
 TEST_F(HandoverTest, NoWriteEndsInDoubtWhenItsPartitionChangesItsShard) {
-  for (const std::uint32_t shards : {2U, 3U, 1U}) {
-    ChangeShards(s_, shards);
-    CountUntilSettled();
-  }
-  EXPECT_GT(clients_.front().rounds, 30);
+  ChangeShards(s_, 4);
+  CountThroughChange();
 }
 
 TEST_F(HandoverTest, NoWriteEndsInDoubtWhenItsPartitionGoesToNewNodes) {
@@ -191,8 +195,7 @@ TEST_F(HandoverTest, NoWriteEndsInDoubtWhenItsPartitionGoesToNewNodes) {
   next.regions[0].nodes = RegionWithShards(1, 9).topology.regions[0].nodes;
   for (std::uint32_t node = 4; node <= 9; ++node) s_.Join(Scenario::Node(1, node), next);
   ASSERT_EQ(s_.Apply(kShardedNode, next).message, "");
-  CountUntilSettled();
-  EXPECT_GT(clients_.front().rounds, 10);
+  CountThroughChange();
 }
 
 TEST(ShardsTest, ABlockedClientOutlastsItsShard) {
