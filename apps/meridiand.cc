@@ -129,7 +129,8 @@ void AddConnectionOptions(CLI::App& app, Arguments& arguments) {
       ->envname("MERIDIAN_MAX_CONNECTIONS");
   app.add_option("--connection-threads", arguments.connection_threads,
                  "Threads for the sockets, TLS and parsing of HTTP and Redis. With 0 the main "
-                 "thread does that too (default: half of the cores or of the shards, at most 8)")
+                 "thread does that too (default: half of the cores or of the shards; more than 8 "
+                 "only with more than 8 shards)")
       ->check(CLI::Range(0, 64))
       ->envname("MERIDIAN_CONNECTION_THREADS");
   app.add_option("--sentinel-names", options.sentinel_names,
@@ -137,6 +138,13 @@ void AddConnectionOptions(CLI::App& app, Arguments& arguments) {
                  "commands take any name (default mymaster)")
       ->delimiter(',')
       ->envname("MERIDIAN_SENTINEL_NAMES");
+}
+
+// Sentinel sends all clients to one node. There a thread for each shard keeps up with the shards.
+unsigned ConnectionThreadsFor(unsigned shards) {
+  const unsigned cores = io::AvailableCores();
+  return std::max(io::DefaultConnectionThreads(std::max(cores, shards)),
+                  std::min(shards, cores / 2));
 }
 
 auto OpenClientPort(Process& process, ShardSet& shards, const topology::Topology& topology,
@@ -184,8 +192,8 @@ int RunNode(const topology::Topology& topology, const topology::Node& node,
   ShardSet shards(arguments, first, security);
   ConnectionOptions connections = arguments.connections;
   connections.shards = first.plan().shards;
-  connections.threads = arguments.connection_threads.value_or(
-      io::DefaultConnectionThreads(std::max(io::AvailableCores(), connections.shards)));
+  connections.threads =
+      arguments.connection_threads.value_or(ConnectionThreadsFor(connections.shards));
   Process process(node.name, machine, first.DriverOptions(), security, connections);
   const NodeShard::Attachment attachment(first, process.driver());
   process.FollowFormat(machine.formats());
