@@ -367,5 +367,5 @@ groups:
         annotations:
           summary: >-
             A deciding thread of {{ $labels.process }} is {{ $value | humanizePercentage }} busy.
-            If that is a node with idle cores, give its region more shards.
+            For a node with idle cores add shards, and for a gateway add another one.
           runbook: docs/sizing.md

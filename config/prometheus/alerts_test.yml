@@ -591,6 +591,6 @@ tests:
             exp_annotations:
               summary: >-
                 A deciding thread of us-east-1 is 90% busy.
-                If that is a node with idle cores, give its region more shards.
+                For a node with idle cores add shards, and for a gateway add another one.
               runbook: docs/sizing.md
       - {alertname: MeridianDecidingThreadBusy, eval_time: 25m}
