@@ -11,17 +11,25 @@ from concurrent.futures import ThreadPoolExecutor
 from tests.harness.case import SandboxTest
 from tests.harness.checks import eventually
 from tests.harness.usage import figure_of
-from tests.harness.web import fetch_metrics
+from tests.harness.web import fetch_json, fetch_metrics
 
 MIB = 1 << 20
 PAGES = 20
 
 
 class BudgetTest(SandboxTest):
+    shards = 1
+
+    def up(self, topology, options=""):
+        super().up(topology.replace("  us-east:\n", f"  us-east:\n    shards: {self.shards}\n"),
+                   options)
+
     def setUp(self):
         super().setUp()
         self.box.environment["MERIDIAN_MEMORY"] = "256M"
         self.sandbox(settings=("partitions: 256",))
+        status = fetch_json(7101, "/status")
+        self.assertEqual(len(status.get("shards_busy_percent", [0])), self.shards)
         self.client = self.connect(7131)
         self.page = os.urandom(MIB)
         self.client.many([("SET", f"page{i}", self.page) for i in range(PAGES)])
@@ -71,6 +79,10 @@ class BudgetTest(SandboxTest):
         with ThreadPoolExecutor(30) as pool:
             replies = pool.map(write, [[f"key{i}-{j}" for j in range(5)] for i in range(30)])
             self.assertEqual(sum(map(len, replies)), 150)
+
+
+class BudgetOfTwoShardsTest(BudgetTest):
+    shards = 2
 
 
 if __name__ == "__main__":
