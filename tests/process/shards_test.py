@@ -50,8 +50,8 @@ class ShardsTest(SandboxTest):
         """Servers that were built with ThreadSanitizer report to their logs, and go on."""
         self.box.run("dev", "down")
         for log in (self.folder / "home/logs").iterdir():
-            report = log.read_text().partition("ThreadSanitizer")[2]
-            self.assertEqual(report[:6000], "", log.name)
+            if report := log.read_text().partition("ThreadSanitizer")[2]:
+                self.fail(f"{log.name}: ThreadSanitizer{report[:6000]}")
 
     def apply(self, text: str) -> None:
         (self.folder / "next.yaml").write_text(text)

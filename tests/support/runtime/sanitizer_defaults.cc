@@ -28,7 +28,9 @@ const char* __tsan_default_suppressions() {
          "called_from_lib:libzstd.so\n"  // RocksDB shares its blocks and its contexts, too.
          "called_from_lib:libsodium.so\n"  // ZeroMQ has it encrypt frames on its own thread.
          "called_from_lib:libzmq.so\n"
-         "called_from_lib:librocksdb.so\n";
+         "called_from_lib:librocksdb.so\n"
+         // RocksDB's thread pool unlocks by a tail call, which TSan takes for a call of ours.
+         "mutex:RocksdbStorage::Open\n";
 }
 
 }  // extern "C"
