@@ -39,6 +39,22 @@ TEST_F(RegionsTest, ARegionJoinsAndHoldsAllThatTheOthersHold) {
   EXPECT_EQ(s.Violated(), "");
 }
 
+// Its second shard starts only when the node has a view.
+TEST_F(RegionsTest, ItJoinsAlthoughTheFileOfANodeNamesFewerShards) {
+  four.regions.back().shards = 2;
+  s.cluster().JoinRegion(four, kComer);
+  topology::Node added = four.regions.back().nodes.back();
+  ++added.id.value;
+  added.name += "-added";
+  for (topology::Address* at : {&added.http, &added.ring, &added.client}) at->port += 50;
+  four.regions.back().nodes.push_back(added);
+  topology::Topology of_added = four;
+  of_added.regions.back().shards = 1;
+  s.Join(NodeProcess(kComer, added.id), of_added);
+  ASSERT_EQ(s.Apply(Scenario::Node(1, 1), four).message, "");
+  EXPECT_TRUE(BecomesComplete(kComer));
+}
+
 TEST_F(RegionsTest, NobodyReadsThereBeforeItIsComplete) {
   Fill(kKeysThere);
   s.cluster().JoinRegion(four, kComer);

@@ -202,7 +202,7 @@ void ViewChange::OnNotice(Moment now, ProcessId from, const ViewNotice& notice) 
 }
 
 void ViewChange::OnAsk(Moment now, ProcessId from, const ViewRequest& ask) {
-  if (ask.number == 0) viewless_[from] = now.monotonic;
+  if (ask.number == 0) viewless_[from] = {now.monotonic, ask.further_shards.count};
   if (ask.number < view_.number) Tell(now, from);
 }
 
@@ -245,14 +245,21 @@ void ViewChange::Adopt(Moment now, View view) {
   next_notice_ = now.monotonic + options_.interval;
 }
 
-// Of those that would know it if there was one. Shards beyond those of the file start only once
-// their node has a view.
+// Of those that would know it if there was one. Shards beyond those of a node's own file start only
+// once that node has a view.
 bool ViewChange::NobodyHasView(Moment now, const topology::Region& region) const {
-  return std::ranges::all_of(region.Members(), [&](NodeId member) {
-    if (region.shards > 1 && ShardOfMember(member) >= ring_.region().shards) return true;
+  const auto word_of = [&](NodeId member) -> std::optional<Viewless> {
+    if (member.value == ring_.self().number)
+      return Viewless{now.monotonic, ring_.region().shards - 1U};
     const auto said = viewless_.find(ring_.Process(member));
-    return member.value == ring_.self().number ||
-           (said != viewless_.end() && now.monotonic - said->second <= 3 * options_.interval);
+    if (said == viewless_.end() || now.monotonic - said->second.said_at > 3 * options_.interval)
+      return std::nullopt;
+    return said->second;
+  };
+  return std::ranges::all_of(region.Members(), [&](NodeId member) {
+    if (word_of(member)) return true;
+    const auto of_first = region.shards > 1 ? word_of(NodeOfMember(member)) : std::nullopt;
+    return of_first && ShardOfMember(member) > of_first->further_shards;
   });
 }
 
@@ -348,7 +355,8 @@ void ViewChange::SendNotices(const std::vector<ProcessId>& peers) {
   for (const ProcessId peer : peers) {
     notified_in_[peer] = beats_;
     if (view_.number == 0) {
-      if (peer.role == Role::kNode) turn_.Send(peer, Pack(ViewRequest{0}));
+      const FurtherShards further{ring_.region().shards - 1U};
+      if (peer.role == Role::kNode) turn_.Send(peer, Pack(ViewRequest{0, further}));
     } else {
       turn_.Send(peer, Pack(own_), turn_.Barrier());
     }

@@ -173,8 +173,13 @@ class ViewChange final : public Part {
   bool had_time_ = false;                  // everybody who is up has spoken in this view
   std::vector<ProcessId> up_at_adoption_;  // These nodes were heard shortly before this view.
   std::optional<topology::StartFile> start_file_;
-  std::map<ProcessId, Instant> viewless_;  // who said last when that it has no view
-  std::set<NodeId> gaining_;               // of this view, while it is staging
+  // These have said that they have no view.
+  struct Viewless {
+    Instant said_at;
+    std::uint32_t further_shards = 0;
+  };
+  std::map<ProcessId, Viewless> viewless_;
+  std::set<NodeId> gaining_;  // of this view, while it is staging
   std::map<ProcessId, Instant> told_;
   PeerRotation rotation_{ring_.self().number};
   std::uint64_t beats_ = 0;

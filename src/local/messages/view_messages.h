@@ -72,15 +72,29 @@ struct ViewNotice {
   }
 };
 
+// A node without a view runs the shards that its own file names. Those beyond the first take bytes,
+// and need format 6.
+struct FurtherShards {
+  std::uint32_t count = 0;
+
+  bool empty() const { return count == 0; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(count);
+  }
+};
+
 struct ViewRequest {
   static constexpr std::uint8_t kNumber = 44;
   static constexpr Needs kNeeds{};
 
   std::uint64_t number = 0;  // what the asker has
+  FurtherShards further_shards{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number);
+    codec::Trailing(archive, further_shards);
   }
 };
 

@@ -37,6 +37,7 @@ TEST_F(Format6BytesTest, RecordsOfAStart) {
   ExpectMessage("admin_digests_with_held_homes", local::AdminDigests{{1}, {2}, {{3}}});
   ExpectMessage("held_homes",
                 local::AdminRecords{local::AdminSet::kHeldHomes, true, {{"3/1/2", ""}}});
+  ExpectMessage("view_request_with_shards", local::ViewRequest{0, {3}});
 }
 
 TEST_F(Format6BytesTest, DependenciesAndScopesOfMessages) {
