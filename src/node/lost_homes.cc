@@ -64,6 +64,13 @@ bool LostHomes::IsOnRecord(const topology::Placement& home) const {
   return gossip_->held_homes().records().contains(KeyOfHolding(home));
 }
 
+bool LostHomes::IsRegionOnRecord() const {
+  const std::string region = '/' + std::to_string(ring_.self().region.value) + '/';
+  return std::ranges::any_of(gossip_->held_homes().records(), [&](const auto& record) {
+    return record.first.find(region) != Bytes::npos;
+  });
+}
+
 // The record waits for the disk, or a crash could leave a new node that takes itself for wiped.
 void LostHomes::Announce() {
   if (announced_view_ == ring_.view() || stored_.is_blank || !ring_.IsKnown()) return;
@@ -87,6 +94,7 @@ bool LostHomes::IsLost(const topology::Placement& home, const IsEmpty& is_empty)
 }
 
 void LostHomes::Settle(Format format, const IsEmpty& is_empty) {
+  if (has_earlier_write_ && !record_.has_predecessor && IsRegionOnRecord()) OnEarlierLife();
   if (!record_.is_blank || !Supports(format, Capability::kClosingLostHomes)) return;
   if (!ring_.IsKnown()) return;
   for (const topology::Placement& home : ring_.topology().placements) {

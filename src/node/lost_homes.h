@@ -38,10 +38,12 @@ class LostHomes {
   // Call this before Start. The gossip must outlive this object.
   void UseRecordsOf(local::AdminGossip& gossip) { gossip_ = &gossip; }
   void Start(bool is_empty);
-  // Somebody holds a write that this disk has not made, a gateway has seen this node loaded, or a
-  // peer that has loaded remembers it. That it had merely started does not count, for a region
-  // that has never loaded has never served.
+  // A gateway has seen this node loaded, or a peer that has loaded remembers it. That it had merely
+  // started does not count, for a region that has never loaded has never served.
   void OnEarlierLife();
+  // Somebody holds a merged write that this disk has not made. A region takes those before it has
+  // loaded, so this counts only if one of its nodes is on record for some home.
+  void OnEarlierWrite() { has_earlier_write_ = true; }
   void Take(NodeId peer, const local::LoadingDetails& details);
   void AddTo(local::LoadingDetails& details) const;
 
@@ -80,6 +82,7 @@ class LostHomes {
   bool Holds(const topology::Placement& home) const;
   Bytes KeyOfHolding(const topology::Placement& home) const;
   bool IsOnRecord(const topology::Placement& home) const;
+  bool IsRegionOnRecord() const;
   bool IsLost(const topology::Placement& home, const IsEmpty& is_empty) const;
 
   const topology::Ring& ring_;
@@ -91,6 +94,7 @@ class LostHomes {
   std::set<NodeId> with_disks_;
   std::optional<BatchId> loaded_by_;  // With this batch, the disk says that it has loaded.
   std::optional<std::uint64_t> announced_view_;
+  bool has_earlier_write_ = false;
   bool has_news_ = false;
 };
 

@@ -115,7 +115,7 @@ void RingNode::BeginWhenJudged(Moment now) {
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
   if (!loading_.OnAnswer(now, from, answer)) return;
-  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierLife();
+  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierWrite();
   if (begun_) {
     disk_check_.OnUsed(answer.details.incarnation, may_have_shared_);
   } else if (loading_.IsInDoubt()) {

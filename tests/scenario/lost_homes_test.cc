@@ -118,17 +118,31 @@ TEST(LostHomesTest, WithoutTheirRecordItWouldBeginEmpty) {
   EXPECT_EQ(h.Say(h.In(2), {"INCR", "invoice"}), "1");
 }
 
-TEST(LostHomesTest, ADiskThatIsLostBeforeItsRegionHasEverLoadedClosesNothing) {
-  Scenario s(NewSystemWithHome());
-  // It begins once more, and then loads until all of its nodes are up.
+// The system begins once more, and then loads until that node is up too.
+void BeginWithout(Scenario& s, ProcessId late) {
   for (const ProcessId gateway : s.cluster().gateways()) s.Crash(gateway);
   for (const ProcessId node : s.cluster().nodes()) s.Crash(node);
   for (const ProcessId node : s.cluster().nodes()) s.LoseDisk(node);
   for (const ProcessId gateway : s.cluster().gateways()) s.Restart(gateway);
   for (const ProcessId node : s.cluster().nodes()) {
-    if (node != Scenario::Node(3, 1)) s.Restart(node);
+    if (node != late) s.Restart(node);
   }
   s.RunFor(std::chrono::seconds(3));
+}
+
+void ExpectOpenWith(Scenario& s, ProcessId late) {
+  s.Restart(late);
+  s.RunFor(std::chrono::seconds(10));
+  for (std::uint32_t node = 1; node <= 3; ++node) {
+    EXPECT_THAT(s.Status(Scenario::Node(1, node)),
+                testing::Not(testing::AnyOf(testing::HasSubstr("why_loading"),
+                                            testing::HasSubstr("closed until"))));
+  }
+}
+
+TEST(LostHomesTest, ADiskThatIsLostBeforeItsRegionHasEverLoadedClosesNothing) {
+  Scenario s(NewSystemWithHome());
+  BeginWithout(s, Scenario::Node(3, 1));
   for (const bool loses_disk : {false, true}) {
     for (std::uint32_t node = 1; node <= 3; ++node) {
       ASSERT_THAT(s.Status(Scenario::Node(1, node)), testing::HasSubstr("why_loading"));
@@ -138,13 +152,21 @@ TEST(LostHomesTest, ADiskThatIsLostBeforeItsRegionHasEverLoadedClosesNothing) {
       s.RunFor(std::chrono::seconds(3));
     }
   }
-  s.Restart(Scenario::Node(3, 1));
-  s.RunFor(std::chrono::seconds(10));
-  for (std::uint32_t node = 1; node <= 3; ++node) {
-    EXPECT_THAT(s.Status(Scenario::Node(1, node)),
-                testing::Not(testing::AnyOf(testing::HasSubstr("why_loading"),
-                                            testing::HasSubstr("closed until"))));
-  }
+  ExpectOpenWith(s, Scenario::Node(3, 1));
+}
+
+TEST(LostHomesTest, NorDoesOneThatHasTakenMergedWritesMeanwhile) {
+  Scenario s(NewSystemWithHome());
+  BeginWithout(s, Scenario::Node(1, 3));
+  const ProcessId node = Scenario::Node(1, 1);
+  ASSERT_EQ(s.Put(node, "milk", "2 litres").message, "");
+  s.RunFor(std::chrono::seconds(3));
+  ASSERT_THAT(s.Status(node), testing::HasSubstr("why_loading"));
+  s.Crash(node);
+  s.LoseDisk(node);
+  s.Restart(node);
+  s.RunFor(std::chrono::seconds(3));
+  ExpectOpenWith(s, Scenario::Node(1, 3));
 }
 
 TEST(LostHomesTest, ANodeThatIsReplacedLaterKeepsItClosed) {

@@ -28,7 +28,12 @@ TEST(ShardSwarmTest, ThePromisesHold) {
 
 // The region waited for shards that would have started only with its first view.
 TEST(ShardSwarmTest, ARegionGetsMoreShardsBeforeItHasJoined) {
-  for (const std::uint64_t seed : {99082U, 99090U})
+  for (const std::uint64_t seed : {99082U, 99090U, 111969U})
+    EXPECT_THAT(RunWithShards(seed).violations, testing::IsEmpty()) << seed;
+}
+
+TEST(ShardSwarmTest, AHomeThatHasNeverServedIsNotTakenForLost) {
+  for (const std::uint64_t seed : {111233U, 112377U})
     EXPECT_THAT(RunWithShards(seed).violations, testing::IsEmpty()) << seed;
 }
 
