@@ -5,6 +5,8 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <utility>
 
+#include "io/loop/block_cache.h"
+
 namespace meridian::io {
 
 namespace asio = boost::asio;
@@ -35,6 +37,7 @@ void ConnectionLoops::Start() {
     threads_.emplace_back([loop = loop.get()] {
       pthread_setname_np(pthread_self(), "connections");
       const auto work = asio::make_work_guard(*loop);
+      BlockCache cache;
       loop->run();
     });
   }

@@ -7,6 +7,7 @@
 #include "api/probes.h"
 #include "base/check.h"
 #include "base/command_limits.h"
+#include "io/loop/block_cache.h"
 #include "io/loop/clocks.h"
 
 namespace meridian::io {
@@ -86,6 +87,7 @@ void Driver::Start() {
 
 void Driver::Run() {
   Start();
+  BlockCache cache;
   loop_.run();
 }
 
