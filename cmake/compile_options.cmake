@@ -25,6 +25,13 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release"
    AND MERIDIAN_OPTIMIZE AND NOT MERIDIAN_SANITIZE)
   set(MERIDIAN_LTO_COMPILE -flto=auto -ffat-lto-objects)
+  # A command passes hundreds of small functions, which -O2 alone stops inlining in a program this large.
+  set(MERIDIAN_INLINING --param=inline-unit-growth=100 --param=max-inline-insns-single=200
+                        --param=max-inline-insns-auto=40)
+  # The string instructions of x86 are slow to start, and most of what is cleared or copied is small.
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    list(APPEND MERIDIAN_LTO_COMPILE -mstringop-strategy=libcall)
+  endif()
   # Without -fno-lto the linker's plugin would optimise whatever has such objects.
   add_link_options($<IF:$<BOOL:$<TARGET_PROPERTY:MERIDIAN_LTO>>,-flto=auto$<SEMICOLON>-O2,-fno-lto>)
 endif()

@@ -25,6 +25,10 @@ function(meridian_library folder)
     endif()
     if(folder IN_LIST MERIDIAN_PUT_PATH)
       target_compile_options(${name} PRIVATE ${MERIDIAN_LTO_COMPILE})
+      # With it, g++ 12 warns falsely about the strings of topology.
+      if(NOT folder STREQUAL "topology")
+        target_compile_options(${name} PRIVATE ${MERIDIAN_INLINING})
+      endif()
     endif()
     # A debug build without sanitizers is for who edits these: one file is compiled sooner than a room.
     if(CMAKE_BUILD_TYPE STREQUAL "Release" OR MERIDIAN_SANITIZE
