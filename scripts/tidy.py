@@ -390,7 +390,8 @@ HANDLER_HEAD = re.compile(r"\b(?:Slot|OpenKey)&")
 BEYOND_A_HANDLER = re.compile(r"\bapi::\w+|\b(?:Call|function)\b")
 # They carry the requests of jobs to the node, and the answers back.
 JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.", "src/redis/conversation_messages.",
-               "src/redis/conversation_requests.", "src/redis/call_queue.")
+               "src/redis/conversation_requests.", "src/redis/conversation_batches.",
+               "src/redis/call_queue.")
 
 
 def straight_handlers(file):

@@ -26,8 +26,8 @@ Status StatusOf(const Answer& answer) {
   return answer.exchange ? answer.exchange->answer.status : StatusIn(answer.body);
 }
 
-Status StatusOfPart(const Exchange& part) {
-  return part.body.empty() ? part.answer.status : StatusIn(part.body);
+Status StatusOf(const Step& step) {
+  return step.body->empty() ? step.answer->status : StatusIn(*step.body);
 }
 
 std::size_t SizeOf(const Request& request) {

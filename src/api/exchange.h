@@ -7,8 +7,8 @@
 // Only one side touches it at a time, so they may be different threads. An answer that is encoded
 // already, such as another node's, comes in the body instead.
 //
-// The steps that one Redis connection has ready are the parts of one exchange. The machine answers
-// that once, when each part has its own answer. A body is then a refusal of all of them.
+// The steps that one Redis connection has ready are one exchange, with a small entry for each. The
+// machine answers that once, when each step has its own answer. A body is then a refusal of all.
 
 #pragma once
 
@@ -22,12 +22,19 @@
 
 namespace meridian::api {
 
+// A step on merged data stays with its connection, which keeps all three in their places until the
+// exchange is answered.
+struct Step {
+  KeyCommand* command;  // The machine only reads this.
+  ClientAnswer* answer;
+  Bytes* body;  // An answer that is encoded already is left here instead.
+};
+
 struct Exchange {
   Command command;
   std::size_t command_bytes = 0;  // Queues are bounded by this estimate.
   ClientAnswer answer{};
-  std::vector<std::shared_ptr<Exchange>> parts{};  // If there are any, `command` means nothing.
-  Bytes body{};                                    // The encoded answer to a part is left here.
+  std::vector<Step> steps{};  // If there are any, `command` means nothing.
   // A node with several shards notes here which of them gets the request.
   std::optional<std::uint8_t> shard{};
 };
@@ -41,7 +48,7 @@ Result<Command> TakeCommand(Request& request);
 Result<ClientAnswer> TakeAnswer(Exchange& exchange, ByteView body);
 
 Status StatusOf(const Answer& answer);
-Status StatusOfPart(const Exchange& part);
+Status StatusOf(const Step& step);
 // These return about the size of the encoding.
 std::size_t SizeOf(const Request& request);
 std::size_t SizeOf(const Answer& answer);

@@ -19,7 +19,7 @@ constexpr unsigned kPublishFlag = 2;
 constexpr unsigned kNoScriptWritesFlag = 4;  // It needs `merge`, and so format 6.
 
 std::size_t VarintBytesOf(std::uint64_t number) {
-  return (static_cast<std::size_t>(std::bit_width(number | 1U)) + 6) / 7;
+  return number < 0x80 ? 1 : (static_cast<std::size_t>(std::bit_width(number)) + 6) / 7;
 }
 
 std::size_t EncodedBytesOf(const std::vector<Bytes>& words) {

@@ -21,12 +21,23 @@ char* WriteBigEndian(char* out, Number number) {
   return out + sizeof(Number);
 }
 
+// The bytes of these numbers, one after the other.
+template <std::unsigned_integral... Numbers>
+class BigEndian {
+ public:
+  explicit BigEndian(Numbers... numbers) {
+    char* end = bytes_.data();
+    ((end = WriteBigEndian(end, numbers)), ...);
+  }
+  explicit operator ByteView() const { return {bytes_.data(), bytes_.size()}; }
+
+ private:
+  std::array<char, (sizeof(Numbers) + ...)> bytes_{};
+};
+
 template <std::unsigned_integral... Numbers>
 void AppendBigEndian(Bytes& out, Numbers... numbers) {
-  std::array<char, (sizeof(Numbers) + ...)> bytes{};
-  char* end = bytes.data();
-  ((end = WriteBigEndian(end, numbers)), ...);
-  out.append(bytes.data(), bytes.size());
+  out.append(ByteView(BigEndian(numbers...)));
 }
 
 // Reads from the front. Requires bytes.size() >= sizeof(Number).

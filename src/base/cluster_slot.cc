@@ -29,21 +29,26 @@ constexpr std::array<Table, kStride> MakeTables() {
 
 constexpr std::array<Table, kStride> kTables = MakeTables();
 
+// Takes so many bytes from the front, which must be at least two.
+template <std::size_t kBytes>
+std::uint16_t TakeInto(std::uint16_t crc, ByteView& bytes) {
+  const auto at = [&](std::size_t i) { return static_cast<std::uint8_t>(bytes[i]); };
+  crc = kTables[kBytes - 1][at(0) ^ (crc >> 8U)] ^ kTables[kBytes - 2][at(1) ^ (crc & 0xffU)];
+#pragma GCC unroll 8
+  for (std::size_t i = 2; i < kBytes; ++i) crc ^= kTables[kBytes - 1 - i][at(i)];
+  bytes.remove_prefix(kBytes);
+  return crc;
+}
+
 // CRC16 with the polynomial 0x1021 and an initial value of 0 (CRC-16/XMODEM).
 std::uint16_t Crc16(ByteView bytes) {
-  const auto at = [&](std::size_t i) { return static_cast<std::uint8_t>(bytes[i]); };
   std::uint16_t crc = 0;
-  for (; bytes.size() >= kStride; bytes.remove_prefix(kStride)) {
-    const unsigned high = at(0) ^ (crc >> 8U);
-    const unsigned low = at(1) ^ (crc & 0xffU);
-    crc = kTables[7][high] ^ kTables[6][low] ^ kTables[5][at(2)] ^ kTables[4][at(3)] ^
-          kTables[3][at(4)] ^ kTables[2][at(5)] ^ kTables[1][at(6)] ^ kTables[0][at(7)];
-  }
-  for (const char byte : bytes) {
-    const unsigned high = static_cast<std::uint8_t>(byte) ^ (crc >> 8U);
-    crc = static_cast<std::uint16_t>((crc << 8) ^ kTables[0][high]);
-  }
-  return crc;
+  while (bytes.size() >= kStride) crc = TakeInto<kStride>(crc, bytes);
+  if (bytes.size() >= 4) crc = TakeInto<4>(crc, bytes);
+  if (bytes.size() >= 2) crc = TakeInto<2>(crc, bytes);
+  if (bytes.empty()) return crc;
+  const unsigned high = static_cast<std::uint8_t>(bytes[0]) ^ (crc >> 8U);
+  return static_cast<std::uint16_t>((crc << 8) ^ kTables[0][high]);
 }
 
 // What of the key decides its slot: the tag if it has one, else all of it.

@@ -20,7 +20,13 @@ namespace meridian {
 
 template <class Record>
 class IdTable {
+  using Map = std::unordered_map<std::uint64_t, std::optional<Record>>;
+
  public:
+  // This owns a record that has left the table, and is still in its place.
+  using Node = typename Map::node_type;
+  static Record& RecordOf(Node& node) { return node.mapped().value(); }
+
   // Requires an id that is not in use.
   template <class... Arguments>
   Record& Add(std::uint64_t id, Arguments&&... arguments) {
@@ -41,15 +47,21 @@ class IdTable {
     return *record;
   }
 
-  // These two require a record with the first id.
-  void Erase(std::uint64_t id) {
-    Node node = Extract(id);
-    node.mapped().reset();
-    if (spare_.size() < kSpareMax) spare_.push_back(std::move(node));
+  // These three require a record with the first id.
+  void Erase(std::uint64_t id) { Recycle(Extract(id)); }
+  Node Extract(std::uint64_t id) {
+    Node node = records_.extract(id);
+    MERIDIAN_CHECK(!node.empty());
+    return node;
   }
   void Rename(std::uint64_t id, std::uint64_t unused) {
     MERIDIAN_CHECK(!records_.contains(unused));
     Insert(unused, Extract(id));
+  }
+
+  void Recycle(Node node) {
+    node.mapped().reset();
+    if (spare_.size() < kSpareMax) spare_.push_back(std::move(node));
   }
 
   template <class Test>
@@ -59,15 +71,8 @@ class IdTable {
   std::size_t size() const { return records_.size(); }
 
  private:
-  using Map = std::unordered_map<std::uint64_t, std::optional<Record>>;
-  using Node = typename Map::node_type;
-  static constexpr std::size_t kSpareMax = 1024;
+  static constexpr std::size_t kSpareMax = 2048;
 
-  Node Extract(std::uint64_t id) {
-    Node node = records_.extract(id);
-    MERIDIAN_CHECK(!node.empty());
-    return node;
-  }
   Node TakeSpare() {
     Node node = std::move(spare_.back());
     spare_.pop_back();

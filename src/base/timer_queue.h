@@ -18,7 +18,11 @@ namespace meridian {
 
 class TimerQueue {
  public:
-  void Arm(Instant due, std::uint64_t id) { due_[RoundUp(due)].push_back(id); }
+  void Arm(Instant due, std::uint64_t id) {
+    const Instant rounded = RoundUp(due);
+    const auto last = due_.empty() ? due_.end() : std::prev(due_.end());
+    (last != due_.end() && last->first == rounded ? last->second : due_[rounded]).push_back(id);
+  }
 
   // When DueBy is next worth calling; kNever when nothing is armed.
   Instant Next() const { return due_.empty() ? kNever : due_.begin()->first; }

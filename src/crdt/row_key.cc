@@ -2,23 +2,27 @@
 
 #include "base/big_endian.h"
 #include "base/check.h"
+#include "base/joined.h"
 
 namespace meridian::crdt {
 namespace {
 
 constexpr std::size_t kHeader = 2 + 8 + 2 + 2;
 
+auto StorageKeyHeader(PlacementId placement, Token token, NamespaceId space, ByteView key) {
+  MERIDIAN_CHECK(key.size() <= RowKey::kKeyBytesMax);
+  return BigEndian(placement.value, token.value, space.value,
+                   static_cast<std::uint16_t>(key.size()));
+}
+
 }  // namespace
 
 Bytes StorageKey(const RowKey& key, Token token) {
-  MERIDIAN_CHECK(key.key.size() <= RowKey::kKeyBytesMax);
-  Bytes bytes;
-  bytes.reserve(kHeader + key.key.size() + key.element.size());
-  AppendBigEndian(bytes, key.placement.value, token.value, key.space.value,
-                  static_cast<std::uint16_t>(key.key.size()));
-  bytes += key.key;
-  if (!key.element.empty()) bytes += key.element;
-  return bytes;
+  return Joined(StorageKeyHeader(key.placement, token, key.space, key.key), key.key, key.element);
+}
+
+Bytes StorageKeyOfValue(PlacementId placement, NamespaceId space, ByteView key) {
+  return Joined(StorageKeyHeader(placement, TokenOf(space, key), space, key), key);
 }
 
 Bytes StorageKey(const RowKey& key) {

@@ -47,6 +47,7 @@ struct RowKey {
 // Requires key.size() <= RowKey::kKeyBytesMax.
 Bytes StorageKey(const RowKey& key);
 Bytes StorageKey(const RowKey& key, Token token);  // when the caller has computed the token
+Bytes StorageKeyOfValue(PlacementId placement, NamespaceId space, ByteView key);
 
 // A number for the row among all rows, for caches and filters: the token of a register, and another
 // one for each element of a key. Both give the same; `token` is the key's.

@@ -133,10 +133,9 @@ void ClientService::ServeSteps(Moment now, RequestTag tag,
                                const std::shared_ptr<api::Exchange>& whole) {
   const std::uint64_t group = groups_.Begin(tag, whole);
   forwarder_.BeginGathering();
-  for (const std::shared_ptr<api::Exchange>& part : whole->parts) {
-    MERIDIAN_CHECK(std::holds_alternative<api::KeyCommand>(part->command));
-    auto& step = std::get<api::KeyCommand>(part->command);
-    Waiting& waiting = Open(GroupPart{group, part.get()}, std::move(step));
+  for (const api::Step& step : whole->steps) {
+    const std::uint64_t id = tickets_.Next();
+    Waiting& waiting = requests_.Add(id, id, GroupPart{group, &step}, *step.command);
     if (!RejectIfLate(now, waiting)) Admit(now, waiting, std::nullopt);
   }
   forwarder_.EndGathering(now, tickets_);
@@ -567,10 +566,7 @@ void ClientService::Settle(Moment now) {
   ResumeNearest(now);
   homes_.BeginSteps(now);
   ordering_.Advance(now);
-  for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
-       outcomes = ordering_.TakeOutcomes()) {
-    for (local::BatchOutcome& outcome : outcomes) EndOrdered(now, outcome);
-  }
+  ordering_.VisitOutcomes([&](local::BatchOutcome& outcome) { EndOrdered(now, outcome); });
   homes_.EndTurn(now);
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
@@ -601,7 +597,9 @@ void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
   }
   if (outcome.effects) return homes_.OnDecided(now, id, std::move(answer), outcome.effects);
   if (outcome.only_reads) waiting.global.reset();
-  for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
+  if (waiting.global) {
+    for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
+  }
   End(now, id, std::move(answer), {}, nullptr);
 }
 
@@ -720,7 +718,7 @@ void ClientService::Finish(std::uint64_t id, api::ClientAnswer&& answer, BatchId
 void ClientService::Tell(Waiting& waiting, api::ClientAnswer&& answer, BatchId after,
                          local::NeededDots needs) {
   if (const auto* const part = std::get_if<GroupPart>(&waiting.origin)) {
-    part->exchange->answer = std::move(answer);
+    *part->step->answer = std::move(answer);
     groups_.EndPart(part->group, after);
   } else if (waiting.exchange) {
     waiting.exchange->answer = std::move(answer);
@@ -744,7 +742,7 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after,
                                    : groups_.Answer(peer.group, std::move(forwarded), after);
                  },
                  [&](const GroupPart& part) {
-                   part.exchange->body = std::move(answer);
+                   *part.step->body = std::move(answer);
                    groups_.EndPart(part.group, after);
                  },
                  [&](const BatchPlace& at) {

@@ -80,7 +80,7 @@ class ClientService final : public local::Part {
   // With an exchange, the answer may be left there.
   void Serve(Moment now, RequestTag tag, api::KeyCommand&& command,
              std::shared_ptr<api::Exchange> exchange);
-  // Requires an exchange whose parts are steps on merged data.
+  // Requires an exchange with steps.
   void ServeSteps(Moment now, RequestTag tag, const std::shared_ptr<api::Exchange>& whole);
   void ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand command);
   // The process ends: what peers forward from now on is for others.
@@ -151,7 +151,7 @@ class ClientService final : public local::Part {
   };
   struct GroupPart {
     std::uint64_t group;
-    api::Exchange* exchange;
+    const api::Step* step;
   };
   struct BatchPlace {
     std::uint64_t batch;
@@ -167,8 +167,9 @@ class ClientService final : public local::Part {
     crdt::SeenVector dots{};
   };
   struct Waiting {
-    Waiting(std::uint64_t first_id, const Origin& from, api::KeyCommand&& command)
-        : id(first_id), origin(from), request{std::move(command)} {}
+    template <class Command>
+    Waiting(std::uint64_t first_id, const Origin& from, Command&& command)
+        : id(first_id), origin(from), request{std::forward<Command>(command)} {}
 
     std::uint64_t id;
     Origin origin;

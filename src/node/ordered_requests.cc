@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "api/home_backup.h"
+#include "api/request_rules.h"
 #include "local/coordinator/increments_beside.h"
 #include "node/home_backups/row_journals.h"
 #include "node/homes/home_order.h"
@@ -12,6 +13,19 @@
 #include "node/transactions/transaction.h"
 
 namespace meridian::node {
+namespace {
+
+local::BatchOrder::Decide DecisionOnRows(ConditionalWrite write, std::vector<crdt::RowKey> keys) {
+  return [write = std::move(write), keys = std::move(keys)](Moment, local::LocalRows& copy, bool) {
+    local::RangeDecision decided{keys};
+    std::vector<crdt::Row>& rows = decided.before;
+    for (const crdt::RowKey& key : keys) rows.push_back(copy.Find(key));
+    decided.decision = rows.size() > 1 ? write.Decide(rows[0], rows[1]) : write.Decide(rows[0]);
+    return decided;
+  };
+}
+
+}  // namespace
 
 std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_t id,
                                                         KeyRequest& request, Instant begin_by,
@@ -38,7 +52,7 @@ local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact& step,
     const auto run = [this, &request](Moment at, local::LocalRows& rows, bool has_waited) {
       return RunStep(at, request, options_, rows, has_waited);
     };
-    return {.place = request.place(), .decide_locally = run, .may_write = step.writes};
+    return {.place = request.place(), .decide = run, .may_write = step.writes};
   }
   const crdt::RowKey& key = request.row;
   step.key = key.key;
@@ -61,26 +75,21 @@ local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id,
   const ConditionalWrite conditional({space.policy, EpochMilliseconds(now.wall)},
                                      request.row.element, write, request.read, std::move(expected));
   conditional_.emplace(id, conditional);
-  local::BatchOrder order{.place = request.place()};
-  order.keys = {request.row};
-  if (!request.row.element.empty()) {
-    order.keys.push_back(request.row.With(crdt::LifeElement(crdt::KindOf(request.row.element))));
-  }
-  if (is_of_whole) {
-    order.decide_on_more =
-        DecisionWithIncrements(conditional, order.keys, ring_, ordering_.minter());
-    return order;
-  }
-  order.decide = [conditional](const std::vector<crdt::Row>& rows) {
-    return rows.size() > 1 ? conditional.Decide(rows[0], rows[1]) : conditional.Decide(rows[0]);
-  };
+  std::vector<crdt::RowKey> keys = {request.row};
+  if (!request.row.element.empty())
+    keys.push_back(request.row.With(crdt::LifeElement(crdt::KindOf(request.row.element))));
+  local::BatchOrder order{.place = request.place(), .judged_rows = keys.size()};
+  order.decide =
+      is_of_whole ? DecisionWithIncrements(conditional, std::move(keys), ring_, ordering_.minter())
+                  : DecisionOnRows(conditional, std::move(keys));
   return order;
 }
 
 void OrderedRequests::End(local::BatchOutcome& outcome) {
-  const auto conditional = conditional_.extract(outcome.ticket.value);
-  if (conditional.empty()) return AnswerTransaction(outcome);
-  outcome.result = conditional.mapped().AnswerTo(outcome, signer_);
+  const auto conditional = conditional_.find(outcome.ticket.value);
+  if (conditional == conditional_.end()) return AnswerTransaction(outcome);
+  outcome.result = conditional->second.AnswerTo(outcome, signer_);
+  conditional_.erase(conditional);
 }
 
 }  // namespace meridian::node

@@ -56,10 +56,10 @@ void RequestMeter::End(Instant now, const Answer& answer) {
   const auto request = under_way_.find(answer.tag);
   if (request == under_way_.end()) return;
   const api::Status status = api::StatusOf(answer);
-  if (answer.after == BatchId{} && answer.exchange && !answer.exchange->parts.empty()) {
+  if (answer.after == BatchId{} && answer.exchange && !answer.exchange->steps.empty()) {
     std::uint64_t succeeded = 0;
-    for (const auto& part : answer.exchange->parts) {
-      const api::Status own = api::StatusOfPart(*part);
+    for (const api::Step& step : answer.exchange->steps) {
+      const api::Status own = api::StatusOf(step);
       own == api::Status::kOk ? void(++succeeded) : Count(now, request->second, own);
     }
     if (succeeded != 0) Count(now, request->second, api::Status::kOk, succeeded);

@@ -372,9 +372,9 @@ void RingNode::FollowLeftOut(Moment now) {
 
 void RingNode::Serve(Moment now, Request request) {
   now_ = now;
-  if (request.exchange && !request.exchange->parts.empty()) {
+  if (request.exchange && !request.exchange->steps.empty()) {
     if (IsHeld()) return turn_.Reply(request.tag, api::EncodeAnswer(loading_.Refusal()));
-    const auto& first = std::get<api::KeyCommand>(request.exchange->parts[0]->command);
+    const api::KeyCommand& first = *request.exchange->steps[0].command;
     meter_.Begin(now.monotonic, request.tag, LabelOf(first), TermsOf(first));
     return clients_.ServeSteps(now, request.tag, request.exchange);
   }

@@ -28,6 +28,12 @@ api::ClientAnswer TooMuchAtOnce(std::size_t answer_bytes_max) {
                      " MiB: ask for less at once"};
 }
 
+api::Transact& Call::AddStep() {
+  return *StepIn(asked.emplace_back(std::in_place_type<api::KeyCommand>,
+                                    std::in_place_type<api::WriteCommand>,
+                                    std::in_place_type<api::Transact>));
+}
+
 void Call::Resume() {
   may_have_written |= answers_may_have_written;
   const auto failure = std::ranges::find_if(answers, api::HasFailed, &api::ClientAnswer::status);
@@ -58,8 +64,8 @@ std::shared_ptr<api::Program> Call::LendWords(std::size_t of_followers) {
 }
 
 void Call::TakeWordsBack() {
+  if (!borrower) return;
   std::shared_ptr<api::Program> program = std::move(borrower);
-  if (!program) return;
   std::vector<std::vector<Bytes>>& commands = program->units[0].commands;
   for (std::size_t i = 0; i < commands.size(); ++i) {
     (i == 0 ? words : followers[i - 1]->words) = std::move(commands[i]);

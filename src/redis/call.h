@@ -53,11 +53,8 @@ struct Call {
     asked = std::move(commands);
     then = std::move(next);
   }
-  void AskStep(api::Transact&& step, Then next) {
-    asked.clear();
-    asked.emplace_back(std::move(step));
-    then = std::move(next);
-  }
+  // Adds an empty step to what is asked. It is made in its place, and stays there.
+  api::Transact& AddStep();
   // For commands that choose by chance.
   Random Dice() const {
     return Random((number << 40) ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
@@ -118,7 +115,8 @@ struct Call {
     std::size_t answer_bytes = 0;
     Instant sent_at = kNever;  // This is set only while it counts against the window of writes.
     Reservation reserved{};
-    std::shared_ptr<api::Exchange> exchange{};
+    std::shared_ptr<api::Exchange> exchange{};  // It has one if it travels alone.
+    Bytes body{};                               // In a batch, its answer may come here encoded.
   };
   std::vector<Pending> pending;  // There is one for each of `asked`.
   std::size_t awaited = 0;
@@ -136,6 +134,12 @@ struct Call {
   bool is_done = false;
   bool is_silent = false;  // the client does not want the reply
 };
+
+// Returns null if the command is no step.
+inline api::Transact* StepIn(api::Command& command) {
+  return std::get_if<api::Transact>(
+      std::get_if<api::WriteCommand>(std::get_if<api::KeyCommand>(&command)));
+}
 
 api::ClientAnswer TooMuchAtOnce(std::size_t answer_bytes_max);
 

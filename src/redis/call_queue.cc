@@ -46,6 +46,13 @@ void Renew(Call& call) {
 
 CallQueue::CallQueue(const Surroundings& around) : spare_(SpareCallsOf(around)) {}
 
+CallQueue::~CallQueue() {
+  for (std::unique_ptr<Call>& call : calls_) {
+    call->then = call->after = nullptr;
+    if (call->awaited == 0) call.reset();
+  }
+}
+
 Call& CallQueue::PushBack() {
   ++size_;
   if (spare_.empty()) return *calls_.emplace_back(std::make_unique<Call>());

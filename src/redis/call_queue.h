@@ -17,6 +17,12 @@ class CallQueue {
  public:
   // `around` must outlive this object.
   explicit CallQueue(const Surroundings& around);
+  ~CallQueue();
+  CallQueue(const CallQueue&) = delete;
+  CallQueue& operator=(const CallQueue&) = delete;
+
+  // While the result lives, a call that awaits an answer outlasts this queue.
+  std::shared_ptr<const void> Keeper() const { return owned_; }
 
   // Returns a call as if it were new.
   Call& PushBack();
@@ -30,7 +36,9 @@ class CallQueue {
 
  private:
   std::vector<std::unique_ptr<Call>>& spare_;
-  std::deque<std::unique_ptr<Call>> calls_;
+  using Calls = std::deque<std::unique_ptr<Call>>;
+  const std::shared_ptr<Calls> owned_ = std::make_shared<Calls>();
+  Calls& calls_ = *owned_;
   std::size_t size_ = 0;  // A deque is slow to tell its own.
 };
 

@@ -215,6 +215,13 @@ std::size_t BucketOfName(ByteView name) {
   return hash % kBucketsOfNames;
 }
 
+// The names of the table are in lower case.
+bool IsNameOf(const RedisCommand& command, ByteView name) {
+  return std::ranges::equal(name, command.name, [](char given, char own) {
+    return given == own || (own >= 'a' && own <= 'z' && given == own - 'a' + 'A');
+  });
+}
+
 // The options follow the words that the arity requires. Of several destinations the last counts.
 std::size_t DestinationIn(const RedisCommand& command, Words words) {
   std::size_t place = 0;
@@ -260,7 +267,7 @@ const RedisCommand* FindCommand(ByteView name) {
     return buckets;
   }();
   for (const RedisCommand* const command : kBuckets[BucketOfName(name)]) {
-    if (IsWord(name, command->name)) return command;
+    if (IsNameOf(*command, name)) return command;
   }
   return nullptr;
 }

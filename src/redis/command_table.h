@@ -155,8 +155,15 @@ struct KeyPlaces {
 };
 KeyPlaces KeyPlacesOf(const RedisCommand& command, Words words);
 
+// Whether the word behind its name is its only key.
+inline bool HasOneKey(const RedisCommand& command) {
+  return command.first_key == 1 && command.last_key == 1 && command.key_step == 1 &&
+         !command.Has(kStoresByOption);
+}
+
 template <class Visit>
 void ForEachKey(const RedisCommand& command, Words words, const Visit& visit) {
+  if (HasOneKey(command) && words.size() > 1) return void(visit(ByteView(words[1])));
   const KeyPlaces places = KeyPlacesOf(command, words);
   if (places.has_destination) visit(ByteView(words[1]));
   for (std::size_t i = places.first; i < places.end; i += places.step) visit(ByteView(words[i]));

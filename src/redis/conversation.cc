@@ -470,6 +470,10 @@ bool Conversation::ReplyInOrder(Moment now) {
 void Conversation::End(Call& call) {
   call.TakeWordsBack();
   AddEarlierResults(call);
+  if (call.followers.empty() && call.set_aside.empty()) {
+    Close(call);
+    return running_.GiveBack(call.lanes);
+  }
   if (!call.set_aside.empty()) call.followers = std::exchange(call.set_aside, {});
   std::vector<Call*> left;
   for (Call* const follower : std::exchange(call.followers, {})) {

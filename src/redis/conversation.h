@@ -2,8 +2,8 @@
 // replies out.
 //
 //     conversation.Receive(now, bytes);                     a pipeline of 16 commands, half a 17th
-//     for (auto& request : conversation.TakeRequests())     what they ask of the node, all at once
-//       ...conversation.OnAnswer(now, request.call, request.place, answer);
+//     for (auto& batch : conversation.TakeBatches())        what they ask of the node, all at once
+//       ...conversation.OnAnswer(now, batch, answer);
 //     conversation.TakeReplies()                            those of the first, in their order
 //
 // Commands about different slots run at the same time; those about one slot in their order. No more
@@ -18,6 +18,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "redis/call.h"
@@ -47,6 +48,19 @@ class Conversation {
     std::shared_ptr<api::Exchange> exchange;
   };
 
+  struct Place {
+    std::uint64_t call = 0;
+    std::size_t place = 0;
+  };
+  // Small steps on merged data are one request. Each keeps its own room, order and outcome.
+  struct Batch {
+    std::shared_ptr<api::Exchange> exchange;
+    std::vector<Place> places;  // There is one for each step.
+    // The steps lie in these, so keep it on this thread until the exchange has been answered.
+    std::shared_ptr<const void> calls;
+  };
+  using Outgoing = std::variant<Request, Batch>;
+
   // `around` outlives this. If it tells limits, those replace the given ones.
   Conversation(const Surroundings& around, Client client, RespLimits limits);
   Conversation(const Conversation&) = delete;
@@ -55,13 +69,14 @@ class Conversation {
   // If `is_continued`, the commands wait for the next call, so that they leave with its commands.
   // That call has to follow at once, unless MayRead() has become false.
   void Receive(Moment now, ByteView bytes, bool is_continued = false);
-  // If `body` is empty, the answer is in the request's exchange. If `is_continued`, another answer
-  // has to follow at once, and only then are further commands begun and replied to.
-  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView body,
-                bool is_continued = false);
+  // If `body` is empty, the answer is in the request's exchange.
+  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView body);
+  void OnAnswer(Moment now, const Batch& batch, ByteView body);
   // This holds until it is called again.
   void Allow(const MemoryShare& share) { room_.Allow(share); }
   // No more than so many are at the node at a time.
+  std::vector<Outgoing> TakeBatches(std::size_t at_once = kRequestsMax);
+  // The same for a caller that sends each request alone.
   std::vector<Request> TakeRequests(std::size_t at_once = kRequestsMax);
   std::size_t requests_at_node() const { return asked_; }
   // Whether a request waits for memory that other connections hold. No event announces the end.
@@ -128,11 +143,7 @@ class Conversation {
  private:
   static constexpr std::size_t kCallsMax = 1024;  // begun and not replied to
 
-  struct Place {
-    std::uint64_t call = 0;
-    std::size_t place = 0;
-  };
-
+  Call& CallOf(std::uint64_t number) const;
   void GoOn(Moment now);
   bool ReadCommand(Moment now);
   bool ChangesRights(const RespParser::Command& parsed) const;
@@ -178,7 +189,12 @@ class Conversation {
   // Drops the answers of a command that only reads, so that it can wait for all its room at once.
   // Returns false if it cannot be asked again.
   bool BeginAgain(Call& call);
-  Request Send(Call& call, std::size_t place);
+  // Returns the next request that may leave. It counts as sent.
+  std::optional<Place> SendNext(std::size_t at_once);
+  void Send(Call& call, std::size_t place);
+  Request RequestOf(Place sent);
+  // The answer is in its place among those of the call, unless there is a body.
+  void TakeAnswer(Moment now, Call& call, std::size_t place, ByteView body);
   // These two let a standby answer only once it has the connection's writes to its home.
   void NoteLogEnd(const Call& call, std::size_t place);
   void RequireLogEnd(const Call& call, api::Transact& step) const;
@@ -193,8 +209,7 @@ class Conversation {
   bool BacksOff(Call& call, std::size_t place);
   void Refuse(Call& call, std::size_t place, api::ClientAnswer refusal);
   // Returns false if the node's answer was dropped, and another stands in for it.
-  bool ReadAnswer(Call& call, std::size_t place, api::Exchange& exchange, ByteView body,
-                  std::size_t bytes);
+  static bool ReadAnswer(Call& call, std::size_t place, ByteView body, std::size_t bytes);
   void OnAnswered(Call& call);
   void End(Call& call);
   void Close(Call& call);

@@ -34,12 +34,6 @@ void NoteOutcome(Call& call, std::size_t place, bool is_read) {
   }
 }
 
-api::Transact* StepIn(api::Command& command) {
-  auto* const on_key = std::get_if<api::KeyCommand>(&command);
-  auto* const write = on_key == nullptr ? nullptr : std::get_if<api::WriteCommand>(on_key);
-  return std::get_if<api::Transact>(write);
-}
-
 // A step that only reads is refused at once. A command that runs in parts would fail as a whole
 // with any one of them, so those are repeated too.
 bool MayBeRepeated(Call& call, std::size_t place) {
@@ -123,9 +117,7 @@ bool Conversation::MayAsk(Call& call) const {
   return true;
 }
 
-std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_once) {
-  std::vector<Request> requests;
-  requests.reserve(std::min(requests_.size(), at_once - std::min(at_once, asked_)));
+std::optional<Conversation::Place> Conversation::SendNext(std::size_t at_once) {
   awaits_memory_ = false;
   while (!requests_.empty() && asked_ < at_once && backoff_.paused_until() == kNever) {
     const auto [number, place] = requests_.front();
@@ -157,15 +149,15 @@ std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_onc
     if (awaits_memory_) break;
     if (is_refused && BeginAgain(call)) continue;
     requests_.pop_front();
-    if (is_refused) {
-      Refuse(call, place,
-             {.status = api::Status::kOverloaded,
-              .message = "the node has no memory for this reply; try again later"});
-    } else {
-      requests.push_back(Send(call, place));
+    if (!is_refused) {
+      Send(call, place);
+      return Place{number, place};
     }
+    Refuse(call, place,
+           {.status = api::Status::kOverloaded,
+            .message = "the node has no memory for this reply; try again later"});
   }
-  return requests;
+  return std::nullopt;
 }
 
 bool Conversation::BeginAgain(Call& call) {
@@ -192,7 +184,7 @@ bool Conversation::BeginAgain(Call& call) {
   return true;
 }
 
-Conversation::Request Conversation::Send(Call& call, std::size_t place) {
+void Conversation::Send(Call& call, std::size_t place) {
   ++asked_;
   Call::Pending& pending = call.pending[place];
   api::Command& asked = call.asked[place];
@@ -212,26 +204,28 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   if (api::ActionOf(asked)) {
     asked = api::WithCaller(api::CallerOf(client_.grant, client_.address), asked);
   }
+}
+
+Conversation::Request Conversation::RequestOf(Place sent) {
+  Call& call = CallOf(sent.call);
+  Call::Pending& pending = call.pending[sent.place];
+  api::Command& asked = call.asked[sent.place];
   // These may have to be sent again. The copy of a step shares its program.
-  const bool is_kept = step != nullptr || MayBeRepeated(call, place);
+  const bool is_kept = StepIn(asked) != nullptr || MayBeRepeated(call, sent.place);
   const std::size_t bytes = pending.reserved.request_bytes;
   pending.exchange =
       is_kept ? api::ExchangeOf(asked, bytes) : api::ExchangeOf(std::move(asked), bytes);
-  return {call.number, place, pending.exchange};
+  return {sent.call, sent.place, pending.exchange};
 }
 
-bool Conversation::ReadAnswer(Call& call, std::size_t place, api::Exchange& exchange, ByteView body,
-                              std::size_t bytes) {
+bool Conversation::ReadAnswer(Call& call, std::size_t place, ByteView body, std::size_t bytes) {
   api::ClientAnswer& answer = call.answers.at(place);
   if (call.answer_bytes + bytes > call.answer_bytes_max) {
     answer = TooMuchAtOnce(call.answer_bytes_max);
     call.is_too_large = true;
     return false;
   }
-  if (body.empty()) {
-    answer = std::move(exchange.answer);
-    return true;
-  }
+  if (body.empty()) return true;
   Result<api::ClientAnswer> decoded = api::DecodeAnswer(body);
   if (decoded) {
     answer = std::move(*decoded);
@@ -242,25 +236,23 @@ bool Conversation::ReadAnswer(Call& call, std::size_t place, api::Exchange& exch
   return false;
 }
 
-void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView body,
-                            bool is_continued) {
-  MERIDIAN_CHECK(number - first_call_ < calls_.size());
+void Conversation::TakeAnswer(Moment now, Call& call, std::size_t place, ByteView body) {
   --asked_;
   last_event_at_ = now.monotonic;
-  Call& call = calls_[number - first_call_];
   call.now = now;
-  const std::shared_ptr<api::Exchange> exchange = std::move(call.pending.at(place).exchange);
-  const std::size_t bytes = body.empty() ? api::SizeOf(exchange->answer) : body.size();
+  const std::uint64_t number = call.number;
+  const api::ClientAnswer& left = call.answers[place];
+  const std::size_t bytes = body.empty() ? api::SizeOf(left) : body.size();
   room_.Release(call.pending[place].reserved, bytes);
   if (call.pending[place].writes) last_write_answer_bytes_ = bytes;
-  LeaveWindow(call.pending[place], body.empty() ? exchange->answer.status : api::StatusIn(body));
-  const bool is_read = ReadAnswer(call, place, *exchange, body, bytes);
+  LeaveWindow(call.pending[place], body.empty() ? left.status : api::StatusIn(body));
+  const bool is_read = ReadAnswer(call, place, body, bytes);
   if (is_read) {
     client_.session.OnAnswer(call.session, call.answers[place].session);
-    call.answering_shard = exchange->shard.value_or(0);
     if (call.database.is_home) NoteLogEnd(call, place);
   }
   if (is_read && (BacksOff(call, place) || (call.pending[place].has_room && !Judge(call, place)))) {
+    call.answers[place] = {};
     Queue({number, place});
   } else {
     const std::size_t kept = is_read ? bytes : 0;
@@ -272,7 +264,6 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
     NoteForMessages(call, place);
     OnAnswered(call);
   }
-  if (!is_continued) GoOn(now);
 }
 
 void Conversation::NoteLogEnd(const Call& call, std::size_t place) {

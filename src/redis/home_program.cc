@@ -61,6 +61,7 @@ class HomeRun {
   bool IsFirst() const { return result_.units.empty(); }
 
   void RunUnits() {
+    result_.units.reserve(program_.units.size());
     for (const api::Unit& unit : program_.units) {
       if (slot_.rows().IsFull() || slot_.spent() >= kTimeOfAFullRequest || !RunUnit(unit)) return;
     }

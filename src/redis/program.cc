@@ -72,6 +72,7 @@ ProgramResult RunUnit(const Unit& unit, bool is_resp3, std::uint64_t room, Progr
   const Resp resp = is_resp3 ? Resp::k3 : Resp::k2;
   const Bytes no_name;
   std::size_t replied = 0;
+  result.replies.reserve(unit.commands.size());
   for (const std::vector<Bytes>& given : unit.commands) {
     const Words words = given.empty() ? Words(&no_name, 1) : Words(given);
     const RedisCommand* const command = FindCommandOfStep(words[0]);
@@ -176,8 +177,8 @@ api::Interpreter ProgramInterpreter(CpuClock clock) {
 }
 
 // The step names its lowest key first, and then the others in their order.
-api::Transact TransactOf(const std::string& space, std::shared_ptr<const Program> program,
-                         std::size_t place) {
+bool FillStep(api::Transact& step, const std::string& space, std::shared_ptr<const Program> program,
+              std::size_t place) {
   const Unit& unit = program->units[place];
   std::optional<ByteView> lowest;
   std::vector<ByteView> others;
@@ -186,24 +187,30 @@ api::Transact TransactOf(const std::string& space, std::shared_ptr<const Program
     lowest = std::min(key, lowest.value_or(key));
   };
   std::ranges::for_each(unit.watched, add);
-  bool writes = false;
+  bool has_script = false;
+  step.writes = false;
   for (const std::vector<Bytes>& words : unit.commands) {
     const RedisCommand& command = *FindCommandOfStep(words[0]);
     ForEachKey(command, words, add);
-    writes |= command.use == Use::kWrites;
+    step.writes |= command.use == Use::kWrites;
+    has_script |= command.Has(kScript);
   }
-  others = types::Distinct(std::move(others));
-  others.resize(std::min<std::size_t>(others.size(), api::kPageMax));  // They are only a hint.
-  // A script without keys has to run somewhere.
-  api::Transact step{
-      {space, Bytes(lowest.value_or("script"))}, {others.begin(), others.end()}, {}, writes};
+  if (!others.empty()) {
+    others = types::Distinct(std::move(others));
+    others.resize(std::min<std::size_t>(others.size(), api::kPageMax));  // They are only a hint.
+    step.more_keys.assign(others.begin(), others.end());
+  }
+  step.space = space;
+  step.key.append(lowest.value_or("script"));  // A script without keys has to run somewhere.
   step.options.timeout_ms = api::kStepTimeoutMs;
   step.Carry(std::move(program), place);
-  return step;
+  return has_script;
 }
 
 api::Transact TransactOf(const std::string& space, Unit unit) {
-  return TransactOf(space, api::ProgramOf(std::move(unit)), 0);
+  api::Transact step;
+  FillStep(step, space, api::ProgramOf(std::move(unit)), 0);
+  return step;
 }
 
 api::ClientAnswer DamagedResult() {

@@ -51,9 +51,10 @@ Bytes HoldMessage(ProgramRun& run, const RedisCommand& command, Words words);
 // Returns the error for what has spoiled a run of this command.
 std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& command);
 
-// Returns the step of the unit at that place. Requires commands to which nothing is objected.
-api::Transact TransactOf(const std::string& space, std::shared_ptr<const Program> program,
-                         std::size_t place);
+// Makes an empty step that of the unit at that place. Requires commands to which nothing is
+// objected. Returns whether a script is among them.
+bool FillStep(api::Transact& step, const std::string& space, std::shared_ptr<const Program> program,
+              std::size_t place);
 api::Transact TransactOf(const std::string& space, Unit unit);
 // The failure to report when a result is not what the program must have returned.
 api::ClientAnswer DamagedResult();

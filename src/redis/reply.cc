@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/double_text.h"
+#include "base/joined.h"
 
 namespace meridian::redis {
 
@@ -75,10 +76,7 @@ void Reply::BigNumber(ByteView digits) {
 
 void Reply::Text(ByteView bytes) {
   const NumberLine length('$', bytes.size());
-  bytes_.reserve(bytes_.size() + length.text().size() + bytes.size() + 2);
-  bytes_ += length.text();
-  bytes_ += bytes;
-  bytes_ += "\r\n";
+  AppendJoined(bytes_, length.text(), bytes, "\r\n");
 }
 
 void Reply::Page(ByteView text) {

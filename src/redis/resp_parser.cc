@@ -10,6 +10,7 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kUsualWords = 8;
+constexpr std::ptrdiff_t kUsualDigitsMax = 9;
 constexpr std::size_t kLineMax = 16 * 1024;
 constexpr std::int64_t kStrangersWords = 10;
 constexpr std::int64_t kStrangersBytes = 16'384;
@@ -133,10 +134,26 @@ std::optional<ByteView> RespParser::Line(const char* what) {
 
 bool RespParser::ReadStart() {
   if (at_ == buffer_.size()) return false;
-  const bool is_inline = buffer_[at_] != '*';
-  const std::optional<ByteView> line = Line(is_inline ? "inline request" : "mbulk count string");
-  if (!line) return false;
-  return is_inline ? ReadInline(*line) : ReadCount(line->substr(1));
+  if (buffer_[at_] == '*') return ReadCount();
+  const std::optional<ByteView> line = Line("inline request");
+  return line && ReadInline(*line);
+}
+
+// Nearly every such line is a few digits, and has arrived whole.
+std::optional<std::int64_t> RespParser::NumberInLine(const char* what, const char* if_invalid) {
+  const char* const first = buffer_.c_str() + at_ + 1;
+  const char* end = first;
+  std::int64_t usual = 0;
+  for (; end - first < kUsualDigitsMax && *end >= '0' && *end <= '9'; ++end)
+    usual = 10 * usual + (*end - '0');
+  if (end != first && *first != '0' && end[0] == '\r' && end[1] == '\n') {
+    at_ += 1 + static_cast<std::size_t>(end - first) + kLineEnd;
+    return usual;
+  }
+  const std::optional<ByteView> line = Line(what);
+  const std::optional<std::int64_t> number = line ? IntegerIn(line->substr(1)) : std::nullopt;
+  if (line && !number) Refuse(if_invalid);
+  return number;
 }
 
 bool RespParser::ReadInline(ByteView line) {
@@ -152,11 +169,11 @@ bool RespParser::ReadInline(ByteView line) {
   return true;
 }
 
-bool RespParser::ReadCount(ByteView line) {
-  const std::optional<std::int64_t> count = IntegerIn(line);
-  if (!count || *count > INT32_MAX) {
-    return Refuse("invalid multibulk length");
-  }
+bool RespParser::ReadCount() {
+  static constexpr const char* kInvalid = "invalid multibulk length";
+  const std::optional<std::int64_t> count = NumberInLine("mbulk count string", kInvalid);
+  if (!count) return false;
+  if (*count > INT32_MAX) return Refuse(kInvalid);
   if (limits_.is_for_strangers && *count > kStrangersWords) {
     return Refuse("unauthenticated multibulk length");
   }
@@ -168,12 +185,11 @@ bool RespParser::ReadCount(ByteView line) {
 bool RespParser::ReadLength() {
   if (at_ == buffer_.size()) return false;
   if (buffer_[at_] != '$') return Refuse(std::string("expected '$', got '") + buffer_[at_] + '\'');
-  const std::optional<ByteView> line = Line("bulk count string");
-  if (!line) return false;
-  const std::optional<std::int64_t> length = IntegerIn(line->substr(1));
-  if (!length || *length < 0 || *length > static_cast<std::int64_t>(limits_.skipped_bytes_max)) {
-    return Refuse("invalid bulk length");
-  }
+  static constexpr const char* kInvalid = "invalid bulk length";
+  const std::optional<std::int64_t> length = NumberInLine("bulk count string", kInvalid);
+  if (!length) return false;
+  if (*length < 0 || *length > static_cast<std::int64_t>(limits_.skipped_bytes_max))
+    return Refuse(kInvalid);
   if (limits_.is_for_strangers && *length > kStrangersBytes) {
     return Refuse("unauthenticated bulk length");
   }
@@ -182,9 +198,12 @@ bool RespParser::ReadLength() {
            command_.words.size() >= limits_.words_max;
   command_.longest_word_bytes = std::max(command_.longest_word_bytes, size);
   command_.is_too_large |= skips_;
-  word_left_ = size + kLineEnd;
-  if (!skips_) command_.words.emplace_back();
-  return true;
+  const std::size_t here = skips_ ? 0 : std::min(size, buffer_.size() - at_);
+  if (!skips_) command_.words.emplace_back(buffer_.data() + at_, here);
+  at_ += here;
+  bytes_ += here;
+  word_left_ = size - here + kLineEnd;
+  return ReadWord();
 }
 
 bool RespParser::ReadWord() {
@@ -192,7 +211,7 @@ bool RespParser::ReadWord() {
   const std::size_t here = std::min(*word_left_, buffer_.size() - at_);
   const std::size_t wanted = *word_left_ - std::min(*word_left_, kLineEnd);
   const std::size_t taken = std::min(here, wanted);
-  if (!skips_) {
+  if (!skips_ && taken != 0) {
     command_.words.back().append(buffer_, at_, taken);
     bytes_ += taken;
   }

@@ -67,9 +67,11 @@ class RespParser {
   bool ReadLength();
   bool ReadWord();
   bool ReadInline(ByteView line);
-  bool ReadCount(ByteView line);
+  bool ReadCount();
   // Without its end; nothing while that has not come.
   std::optional<ByteView> Line(const char* what);
+  // Returns the number behind the first byte of the next line, or nothing as Line does.
+  std::optional<std::int64_t> NumberInLine(const char* what, const char* if_invalid);
   bool Refuse(std::string error);
 
   RespLimits limits_;

@@ -59,18 +59,17 @@ std::optional<crdt::Amount> ExactSum(ByteView text, crdt::Amount by) {
 }  // namespace
 
 std::optional<std::int64_t> IntegerIn(ByteView text) {
+  const ByteView digits = text.substr(text.starts_with('-') ? 1 : 0);
+  if (digits.empty() || (digits[0] == '0' && text.size() != 1)) return std::nullopt;
   std::int64_t number = 0;
   const char* const end = text.data() + text.size();
   const auto parsed = std::from_chars(text.data(), end, number);
-  if (text.empty() || parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  const ByteView digits = text.substr(text[0] == '-' ? 1 : 0);
-  if (digits[0] == '0' && text != "0") return std::nullopt;
-  return number;
+  return parsed.ec == std::errc() && parsed.ptr == end ? std::optional(number) : std::nullopt;
 }
 
 std::optional<crdt::Amount> AmountIn(ByteView text) {
-  if (const std::optional<std::int64_t> integer = IntegerIn(text)) return *integer;
   if (text.size() > kNumberBytesMax) return std::nullopt;
+  if (const std::optional<std::int64_t> integer = IntegerIn(text)) return *integer;
   const bool is_negative = text.starts_with('-');
   text.remove_prefix(is_negative ? 1 : 0);
   const ByteView before = TakeDigits(text);
@@ -102,10 +101,14 @@ std::optional<std::int64_t> Sum(ByteView text, crdt::Amount by) {
 
 std::optional<Item> Item::Of(std::optional<ByteView> value, std::optional<crdt::Amount> count,
                              std::uint64_t ttl_ms) {
-  if (!value && !count) return std::nullopt;
-  Item item{.value = value, .count = count, .ttl_ms = ttl_ms};
-  const std::optional<crdt::Amount> sum = count ? ExactSum(item.base(), *count) : std::nullopt;
-  if (sum) item.computed = TextOfAmount(*sum);
+  std::optional<Item> item;
+  if (!value && !count) return item;
+  item.emplace();
+  item->value = value;
+  item->count = count;
+  item->ttl_ms = ttl_ms;
+  const std::optional<crdt::Amount> sum = count ? ExactSum(item->base(), *count) : std::nullopt;
+  if (sum) item->computed = TextOfAmount(*sum);
   return item;
 }
 

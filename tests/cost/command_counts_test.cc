@@ -12,7 +12,6 @@
 #include "redis/conversation.h"
 #include "redis/databases.h"
 #include "redis/program.h"
-#include "redis/request_groups.h"
 #include "support/lone_machine.h"
 #include "topology/topology_text.h"
 
@@ -68,13 +67,14 @@ class CountedNode {
   }
 
   Work Run(const Bytes& request) {
-    groups_.clear();
+    sent_.clear();
     WorkDone() = {};
     conversation_.Receive(now_, request);
     for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) {
-      for (redis::RequestGroup& group : redis::GroupRequests(conversation_.TakeRequests())) {
-        node_.Serve(now_, {{groups_.size()}, {}, group.exchange});
-        groups_.push_back(std::move(group));
+      for (redis::Conversation::Outgoing& one : conversation_.TakeBatches()) {
+        const auto exchange = std::visit([](const auto& request) { return request.exchange; }, one);
+        node_.Serve(now_, {{sent_.size()}, {}, exchange});
+        sent_.push_back(std::move(one));
       }
       EndTurns();
       if (conversation_.IsBusy()) Pass();
@@ -83,6 +83,14 @@ class CountedNode {
     const Work work = WorkDone();
     EXPECT_FALSE(reply.empty() || reply.starts_with('-')) << reply;
     return work;
+  }
+
+  void Deliver(const Answer& answer) {
+    const redis::Conversation::Outgoing sent = std::exchange(sent_[answer.tag.value], {});
+    if (const auto* const batch = std::get_if<redis::Conversation::Batch>(&sent))
+      return conversation_.OnAnswer(now_, *batch, answer.body);
+    const auto& request = std::get<redis::Conversation::Request>(sent);
+    conversation_.OnAnswer(now_, request.call, request.place, answer.body);
   }
 
   void Pass() {
@@ -100,8 +108,7 @@ class CountedNode {
       disk_.Apply(output.writes);
       WorkDone() = before_the_disk;
       if (output.writes.id != BatchId{}) node_.Durable(now_, output.writes.id);
-      for (const Answer& answer : output.replies)
-        AnswerGroup(conversation_, now_, std::exchange(groups_[answer.tag.value], {}), answer.body);
+      for (const Answer& answer : output.replies) Deliver(answer);
       for (Outgoing& outgoing : output.messages) node_.Receive(now_, std::move(outgoing.message));
     }
   }
@@ -113,7 +120,7 @@ class CountedNode {
   node::RingNode node_;
   redis::Surroundings around_;
   redis::Conversation conversation_{around_, {}, {}};
-  std::vector<redis::RequestGroup> groups_;  // The tags of the requests are their places here.
+  std::vector<redis::Conversation::Outgoing> sent_;  // Their tags are their places here.
 };
 
 class CommandCountsTest : public testing::Test, public CountedNode {};

@@ -86,13 +86,13 @@ class EmptyNode {
     api::ClientAnswer nothing;
     nothing.status = api::Status::kNotFound;
     if (const auto* step = test::FindAs<api::Transact>(command)) nothing = NullsFor(*step);
-    for (const std::shared_ptr<api::Exchange>& part : request->parts)
-      part->answer = NullsFor(*test::FindAs<api::Transact>(part->command));
-    const Bytes body = request->parts.empty() ? api::EncodeAnswer(nothing) : Bytes();
+    for (const api::Step& step : request->steps)
+      *step.answer = NullsFor(*api::WriteIn<api::Transact>(*step.command));
+    const Bytes body = request->steps.empty() ? api::EncodeAnswer(nothing) : Bytes();
     auto answer = [=] { answered(body); };
     if (!hold_) return answer();  // within the call, as a driver that refuses
     waiting_.push_back(answer);
-    held_ += std::max<std::size_t>(request->parts.size(), 1);
+    held_ += std::max<std::size_t>(request->steps.size(), 1);
   }
 
   boost::asio::io_context context_;

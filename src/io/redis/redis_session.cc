@@ -169,22 +169,16 @@ std::size_t RedisSession::ShareOfRequests() {
 void RedisSession::Ask() {
   if (std::exchange(is_asking_, true)) return;
   const std::size_t share = ShareOfRequests();
-  for (auto requests = conversation_.TakeRequests(share); !requests.empty();
-       requests = conversation_.TakeRequests(share)) {
-    if (requests.size() == 1) {
-      AskAlone(std::move(requests[0]));
-      continue;
-    }
-    for (auto& group : meridian::redis::GroupRequests(std::move(requests))) {
-      group.requests.size() == 1 ? AskAlone(std::move(group.requests[0]))
-                                 : AskTogether(std::move(group));
-    }
+  for (auto requests = conversation_.TakeBatches(share); !requests.empty();
+       requests = conversation_.TakeBatches(share)) {
+    for (Conversation::Outgoing& one : requests)
+      std::visit([this](auto& request) { Submit(std::move(request)); }, one);
   }
   CountRequests(is_closed_ ? 0 : conversation_.requests_at_node());
   is_asking_ = false;
 }
 
-void RedisSession::AskAlone(Conversation::Request request) {
+void RedisSession::Submit(Conversation::Request request) {
   if (IsForHome(request.exchange->command)) return AskHome(std::move(request));
   loop_->serve(std::move(request.exchange), [weak = weak_from_this(), call = request.call,
                                              place = request.place](const Bytes& answer) {
@@ -192,13 +186,13 @@ void RedisSession::AskAlone(Conversation::Request request) {
   });
 }
 
-void RedisSession::AskTogether(meridian::redis::RequestGroup group) {
-  std::shared_ptr<api::Exchange> exchange = std::move(group.exchange);
+void RedisSession::Submit(Conversation::Batch batch) {
+  std::shared_ptr<api::Exchange> exchange = batch.exchange;
   loop_->serve(std::move(exchange),
-               [weak = weak_from_this(), group = std::move(group)](const Bytes& body) {
+               [weak = weak_from_this(), batch = std::move(batch)](const Bytes& body) {
                  const auto self = weak.lock();
                  if (!self || self->is_closed_) return;
-                 AnswerGroup(self->conversation_, Now(), group, body);
+                 self->conversation_.OnAnswer(Now(), batch, body);
                  self->GoOnSoon();
                });
 }

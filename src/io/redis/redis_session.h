@@ -33,7 +33,6 @@
 #include "io/security/server_access.h"
 #include "io/tcp/sessions.h"
 #include "redis/conversation.h"
-#include "redis/request_groups.h"
 #include "redis/subscriptions.h"
 
 namespace meridian::io::redis {
@@ -207,8 +206,8 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   // Returns how many requests this connection may have at the machine.
   std::size_t ShareOfRequests();
   void CountRequests(std::size_t requests);
-  void AskAlone(Conversation::Request request);
-  void AskTogether(meridian::redis::RequestGroup group);
+  void Submit(Conversation::Request request);
+  void Submit(Conversation::Batch batch);
   void AskHome(Conversation::Request request);
   void Write();
   // Requires that no reply is being written.

@@ -14,17 +14,15 @@ constexpr std::size_t kBytesOfARowsFrame = 80;
 constexpr std::size_t kRowsAheadOfACommand = 32;
 constexpr Duration kTimeOfAFullBatch = std::chrono::milliseconds(20);
 
-}  // namespace
+// In a std::optional, this lets a decision be made in its place, and not be moved there.
+struct MadeDecision {
+  MadeDecision(Moment now, const PendingOrder& pending, LocalRows& rows)
+      : decided(pending.order.decide(now, rows, pending.has_waited)) {}
 
-RangeDecision BatchRun::Decide(Moment now, const BatchOrder& order, bool has_waited) {
-  if (order.decide_locally) return order.decide_locally(now, rows_, has_waited);
-  if (order.decide_on_more) return order.decide_on_more(now, rows_);
   RangeDecision decided;
-  decided.keys = order.keys;
-  for (const crdt::RowKey& key : order.keys) decided.before.push_back(rows_.Find(key));
-  decided.decision = order.decide(decided.before);
-  return decided;
-}
+};
+
+}  // namespace
 
 types::KeyView BatchRun::ViewOf(Moment now, const crdt::RowKey& field) {
   const crdt::Kind kind = crdt::KindOf(field.element);
@@ -39,9 +37,7 @@ void BatchRun::RehearseWrites(Moment now, const BatchOrder& order, const RangeDe
   for (const BatchWrite& write : decided.decision.writes) {
     const crdt::RowKey& key = decided.keys[write.key];
     replica_.RehearseApply(key);
-    if (order.decide_locally || write.key >= order.keys.size() || !write.value ||
-        key.element.empty())
-      continue;
+    if (write.key >= order.judged_rows || !write.value || key.element.empty()) continue;
     rows_.GlanceAt(key, crdt::KindOf(key.element), ViewOf(now, key));
   }
 }
@@ -70,34 +66,35 @@ bool BatchRun::MayMintOver(const RangeDecision& decided) {
 
 bool BatchRun::Add(Moment now, PendingOrder& pending) {
   const BatchOrder& order = pending.order;
-  std::optional<RangeDecision> decided;
+  std::optional<MadeDecision> made;
   const auto decide = [&] {
     rows_.TakeDamage();
-    spent_ += decided.emplace(Decide(now, order, pending.has_waited)).spent;
-    RehearseWrites(now, order, *decided);
+    const RangeDecision& decided = made.emplace(now, pending, rows_).decided;
+    spent_ += decided.spent;
+    RehearseWrites(now, order, decided);
   };
   if (!pending.gate.Try(replica_.turn(), decide, kRowsAheadOfACommand)) return false;
+  RangeDecision& decided = made.value().decided;
   const bool is_damaged = rows_.TakeDamage();
-  if (!is_damaged && decided->waits) return false;
-  BatchOutcome& outcome = pending.outcome.emplace();
-  outcome.ticket = order.ticket;
-  if (is_damaged || !MayMintOver(*decided)) {
-    outcome.status = BatchStatus::kNotReady;
+  if (!is_damaged && decided.waits) return false;
+  if (is_damaged || !MayMintOver(decided)) {
+    pending.BeginOutcome(BatchStatus::kNotReady);
     return true;
   }
-  BatchDecision& decision = decided->decision;
-  outcome.status = decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet;
+  BatchDecision& decision = decided.decision;
+  BatchOutcome& outcome =
+      pending.BeginOutcome(decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet);
   bytes_ += api::SizeOf(decision.result);
   outcome.result = std::move(decision.result);
   outcome.only_reads = decision.only_reads;
   outcome.effects = std::move(decision.effects);
-  Mint(now, order, *decided, outcome);
+  Mint(now, order, decided, outcome);
   return true;
 }
 
 void BatchRun::Mint(Moment now, const BatchOrder& order, RangeDecision& decided,
                     BatchOutcome& outcome) {
-  const bool tells_rows = !order.decide_locally;
+  const bool tells_rows = order.judged_rows != 0;
   if (tells_rows) {
     for (const crdt::Row& row : decided.before) outcome.after.push_back(TokenOfRow(row));
   }
@@ -105,7 +102,7 @@ void BatchRun::Mint(Moment now, const BatchOrder& order, RangeDecision& decided,
     const std::size_t place = write.key;
     const crdt::RowKey& key = decided.keys[place];
     const crdt::Row& before = decided.before[place];
-    if (tells_rows && place < order.keys.size() && write.value && !key.element.empty())
+    if (place < order.judged_rows && write.value && !key.element.empty())
       JoinEra(now, key, before, write);
     MintedRow minted = MintRow(now, replica_, clock_, partition_, key, before, std::move(write));
     has_minted_ = true;

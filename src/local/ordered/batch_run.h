@@ -37,7 +37,6 @@ class BatchRun {
   std::vector<crdt::RowUpdate> TakeRows() { return rows_.TakeWritten(); }
 
  private:
-  RangeDecision Decide(Moment now, const BatchOrder& order, bool has_waited);
   void RehearseWrites(Moment now, const BatchOrder& order, const RangeDecision& decided);
   bool MayMintOver(const RangeDecision& decided);
   void Mint(Moment now, const BatchOrder& order, RangeDecision& decided, BatchOutcome& outcome);

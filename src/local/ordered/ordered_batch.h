@@ -1,12 +1,12 @@
 // What is read, judged and written as one step that is in order with all others of its slot, and
 // how that ended.
 //
-//     BatchOrder{ticket, place, {milk}, [](const std::vector<crdt::Row>& rows) {
-//       return IsAbsent(rows[0]) ? BatchDecision{true, {{0, "2 litres"}}} : BatchDecision{false,
-//       {}};
+//     BatchOrder{ticket, place, [](Moment, LocalRows& rows, bool) {
+//       const crdt::Row before = rows.Find(milk);
+//       return RangeDecision{{milk}, {IsAbsent(before), {{0, "2 litres"}}}, {before}};
 //     }}
 //
-// All keys are of one slot. `decide` gets what a quorum of the primaries holds of them, and may be
+// All keys are of one slot. `decide` reads what a quorum of the primaries holds of them, and may be
 // asked more than once: when another batch came first, it is asked again about what that has left.
 
 #pragma once
@@ -16,6 +16,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "api/answer.h"
@@ -53,7 +54,7 @@ struct BatchDecision {
   std::shared_ptr<const types::HomeEffects> effects{};  // These come back with the outcome too.
 };
 
-// Of a batch that learns only as it runs which rows it reads and writes.
+// An order learns only as it runs which rows it reads and writes.
 struct RangeDecision {
   std::vector<crdt::RowKey> keys;  // that the writes name by their place
   BatchDecision decision;
@@ -82,20 +83,19 @@ struct OrderPlace {
 };
 
 struct BatchOrder {
+  using Decide = std::function<RangeDecision(Moment, LocalRows&, bool has_waited)>;
+
   Ticket ticket;
   OrderPlace place;
-  std::vector<crdt::RowKey> keys;  // These are the rows for `decide`.
-  std::function<BatchDecision(const std::vector<crdt::Row>&)> decide;
+  Decide decide{};
+  // A conditional write judges so many rows, which its decision names first, and its outcome tells
+  // of them. The writes of all other rows have their stamps and lineages already.
+  std::size_t judged_rows = 0;
   Duration timeout{};
   Instant begin_by = kNever;  // then nothing may be proposed any more
-  // In the place of `decide` and `keys`. It is told whether it has waited.
-  std::function<RangeDecision(Moment, LocalRows&, bool has_waited)> decide_locally{};
   bool may_write = true;
   OrderTerms terms{};
   bool spans_partition = false;  // It may read any slot of its partition, as those of a home do.
-  // In the place of `decide`, for a conditional write that needs more rows. Its keys begin with
-  // `keys`, and the writes of the further ones have their stamps and lineages already.
-  std::function<RangeDecision(Moment, LocalRows&)> decide_on_more{};
 };
 
 enum class BatchStatus : std::uint8_t {
@@ -136,13 +136,24 @@ struct BatchCounters {
   std::uint64_t timeouts = 0;
 };
 
-// An order that is under way, with the outcomes of its runs that were put to a vote. If the dots of
-// one of them turn out to be written, that outcome counts.
+// An order that is under way. Its outcome is made here, and read here once the order has ended.
 struct PendingOrder {
+  PendingOrder(BatchOrder&& given, Instant due) : order(std::move(given)), deadline(due) {}
+
+  // Returns an outcome without a result, in the place of that of an earlier run.
+  BatchOutcome& BeginOutcome(BatchStatus status) {
+    if (std::exchange(has_outcome, true)) outcome = {};
+    outcome.ticket = order.ticket;
+    outcome.status = status;
+    return outcome;
+  }
+
   BatchOrder order;
   Instant deadline;
-  std::optional<BatchOutcome> outcome{};  // This is of its last run, unless that is proposed.
-  std::vector<BatchOutcome> proposed{};
+  BatchOutcome outcome;
+  bool has_outcome = false;
+  // Its last run was put to a vote. If the dots of that turn out to be written, the outcome counts.
+  bool is_proposed = false;
   bool has_waited = false;
   ReadGate gate{};
   Instant awaited_until{};  // A large batch may end after the deadline, but is not run after it.

@@ -35,19 +35,18 @@ void Ordering::Load(Moment now) {
 void Ordering::Run(Moment now, BatchOrder&& order) {
   const crdt::PartitionKey partition =
       ring_.PartitionOfToken(order.place.placement, order.place.token);
-  std::vector<BatchOutcome>& outcomes = context_.outcomes;
-  if (!MayPropose(replica_, partition))
-    return outcomes.push_back(BareOutcome(order, BatchStatus::kNotReady));
-  if (context_.orders.size() >= kPendingOrdersMax)
-    return outcomes.push_back(BareOutcome(order, BatchStatus::kOverloaded));
-  Sequencer& sequencer = SequencerOf(partition);
-  if (auto refusal = RefusalForTooFew(ring_, liveness_, partition, sequencer.writers(), order))
-    return outcomes.push_back(*std::move(refusal));
-  ++context_.counters.batches;
   const Instant deadline = std::min(now.monotonic + order.timeout, order.begin_by);
-  deadlines_.Arm(deadline, ++last_id_);
-  context_.orders.Add(last_id_, std::move(order), deadline);
-  Activate(sequencer).Add(last_id_);
+  const std::uint64_t id = ++last_id_;
+  PendingOrder& pending = context_.orders.Add(id, std::move(order), deadline);
+  Sequencer& sequencer = SequencerOf(partition);
+  if (!sequencer.MayPropose()) return context_.Fail(id, BatchStatus::kNotReady);
+  if (context_.orders.size() > kPendingOrdersMax)
+    return context_.Fail(id, BatchStatus::kOverloaded);
+  if (RefuseForTooFew(ring_, liveness_, partition, sequencer.writers(), pending))
+    return context_.End(id);
+  ++context_.counters.batches;
+  deadlines_.Arm(deadline, id);
+  Activate(sequencer).Add(id, deadline);
 }
 
 Sequencer& Ordering::SequencerOf(crdt::PartitionKey partition) {

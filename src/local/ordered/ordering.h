@@ -3,7 +3,7 @@
 //
 //     ordering.Run(now, order);
 //     ordering.Advance(now);       at the end of the turn, so that its orders share batches
-//     ordering.TakeOutcomes()
+//     ordering.VisitOutcomes(answer);
 
 #pragma once
 
@@ -35,7 +35,16 @@ class Ordering final : public Part {
   // Requires keys of one slot, which this region holds.
   void Run(Moment now, BatchOrder&& order);
   void Advance(Moment now);
-  std::vector<BatchOutcome> TakeOutcomes() { return std::exchange(context_.outcomes, {}); }
+  // Visits the outcome of each order that has ended, once. The visitor may run further orders.
+  template <class Visit>
+  void VisitOutcomes(const Visit& visit) {
+    for (std::size_t next = 0; next != context_.ended.size(); ++next) {
+      IdTable<PendingOrder>::Node ended = std::move(context_.ended[next]);
+      visit(IdTable<PendingOrder>::RecordOf(ended).outcome);
+      context_.orders.Recycle(std::move(ended));
+    }
+    context_.ended.clear();
+  }
   Minter& minter() { return replica_.minter(); }
   // The rows minted since the last call that other regions hold, too.
   std::vector<PutCoordinator::Minted> TakeMinted() { return std::exchange(context_.minted, {}); }

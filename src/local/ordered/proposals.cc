@@ -26,24 +26,17 @@ bool MayPropose(const Replica& replica, crdt::PartitionKey partition) {
          !replica.Lacks(partition);
 }
 
-BatchOutcome BareOutcome(const BatchOrder& order, BatchStatus status) {
-  BatchOutcome outcome;
-  outcome.ticket = order.ticket;
-  outcome.status = status;
-  return outcome;
-}
-
-std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const Liveness& liveness,
-                                             crdt::PartitionKey partition,
-                                             const Majorities& writers, const BatchOrder& order) {
+bool RefuseForTooFew(const topology::Ring& ring, const Liveness& liveness,
+                     crdt::PartitionKey partition, const Majorities& writers,
+                     PendingOrder& pending) {
   const NodeId self{ring.self().number};
   const auto is_up = [&](NodeId node) { return node == self || liveness.IsUp(node); };
-  if (writers.CanBeMet(is_up)) return std::nullopt;
+  if (writers.CanBeMet(is_up)) return false;
   const topology::PreferenceList& list = *ring.ListOf(partition);
-  BatchOutcome outcome = BareOutcome(order, BatchStatus::kTooFewUp);
+  BatchOutcome& outcome = pending.BeginOutcome(BatchStatus::kTooFewUp);
   outcome.reached = CountHealthy(list, liveness, self, false);
   outcome.needed = list.primaries / 2 + 1;
-  return outcome;
+  return true;
 }
 
 MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock,

@@ -15,12 +15,11 @@ namespace meridian::local {
 // Whether this node may run orders for the partition.
 bool MayPropose(const Replica& replica, crdt::PartitionKey partition);
 
-// The outcome of an order that has read nothing.
-BatchOutcome BareOutcome(const BatchOrder& order, BatchStatus status);
-// The refusal, if so many of the partition's primaries are down that nothing could be written.
-std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const Liveness& liveness,
-                                             crdt::PartitionKey partition,
-                                             const Majorities& writers, const BatchOrder& order);
+// Gives the order its refusal and returns true, if so many of the partition's primaries are down
+// that nothing could be written.
+bool RefuseForTooFew(const topology::Ring& ring, const Liveness& liveness,
+                     crdt::PartitionKey partition, const Majorities& writers,
+                     PendingOrder& pending);
 
 // The row after `write` has replaced all of `held`, under the partition's next ordered dot, unless
 // another one is given.

@@ -12,7 +12,6 @@ namespace {
 
 constexpr Duration kRunPostponedAgain = std::chrono::milliseconds(5);
 constexpr std::size_t kReceiptBytesMax = 1024;
-constexpr std::size_t kOutcomesOfAUsualTurn = 128;
 constexpr Duration kMintAgain = std::chrono::milliseconds(20);
 constexpr Duration kYieldedAtMost = std::chrono::seconds(3);
 
@@ -22,16 +21,16 @@ std::uint64_t LaneOf(const PendingOrder& pending) {
 
 // Only a transaction's answer can be made from its result alone.
 Bytes AnswerToKeep(const BatchOrder& order, const BatchOutcome& outcome) {
-  const bool fits = order.decide_locally && api::SizeOf(outcome.result) <= kReceiptBytesMax;
+  const bool fits = order.judged_rows == 0 && api::SizeOf(outcome.result) <= kReceiptBytesMax;
   return fits ? api::EncodeAnswer(outcome.result) : Bytes();
 }
 
-BatchOutcome OutcomeOfReceipt(const BatchOrder& order, const Bytes& kept) {
+void TakeReceipt(PendingOrder& pending, const Bytes& kept) {
   Result<api::ClientAnswer> answer = api::DecodeAnswer(kept);
-  BatchOutcome outcome = BareOutcome(order, answer ? BatchStatus::kDone : BatchStatus::kAnswerLost);
+  BatchOutcome& outcome =
+      pending.BeginOutcome(answer ? BatchStatus::kDone : BatchStatus::kAnswerLost);
   outcome.maybe = !answer;
   if (answer) outcome.result = *std::move(answer);
-  return outcome;
 }
 
 // Names that every replica has seen need not be handed on.
@@ -68,20 +67,28 @@ void CheckReceipt(const OrderTerms& terms, const BatchOutcome& outcome, const Re
 
 }  // namespace
 
-void SequencerContext::End(std::uint64_t id, BatchOutcome&& outcome) {
-  if (outcome.status == BatchStatus::kNotMet) ++counters.not_met;
-  if (outcome.status == BatchStatus::kTimedOut) ++counters.timeouts;
-  if (outcomes.empty()) outcomes.reserve(std::min(orders.size(), kOutcomesOfAUsualTurn));
-  outcomes.push_back(std::move(outcome));
-  orders.Erase(id);
+void SequencerContext::End(std::uint64_t id) {
+  const PendingOrder& pending =
+      IdTable<PendingOrder>::RecordOf(ended.emplace_back(orders.Extract(id)));
+  MERIDIAN_CHECK(pending.has_outcome);
+  if (pending.outcome.status == BatchStatus::kNotMet) ++counters.not_met;
+  if (pending.outcome.status == BatchStatus::kTimedOut) ++counters.timeouts;
 }
 
 void SequencerContext::Fail(std::uint64_t id, BatchStatus status) {
-  const PendingOrder* const pending = orders.Find(id);
+  PendingOrder* const pending = orders.Find(id);
   if (pending == nullptr) return;
-  BatchOutcome outcome = BareOutcome(pending->order, status);
-  outcome.maybe = !pending->proposed.empty();
-  End(id, std::move(outcome));
+  pending->BeginOutcome(status).maybe = pending->is_proposed;
+  End(id);
+}
+
+bool Sequencer::MayPropose() {
+  const Replica& replica = context_.replica;
+  if (primary_in_ == context_.ring.view())
+    return replica.HasStarted() && !replica.Lacks(partition_);
+  if (!local::MayPropose(replica, partition_)) return false;
+  primary_in_ = context_.ring.view();
+  return true;
 }
 
 const Sequencer::Quorums& Sequencer::FollowRing() {
@@ -157,9 +164,9 @@ void Sequencer::LogTakeover() const {
                                           kReasons[static_cast<std::size_t>(reason_)]);
 }
 
-void Sequencer::Add(std::uint64_t id) {
+void Sequencer::Add(std::uint64_t id, Instant deadline) {
   waiting_.push_back(id);
-  patient_until_ = std::max(patient_until_, context_.orders.At(id).deadline);
+  patient_until_ = std::max(patient_until_, deadline);
 }
 
 void Sequencer::Recover(Instant until) {
@@ -311,13 +318,10 @@ VoteCall Sequencer::CallForVote(Moment now) {
 }
 
 bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
-  for (BatchOutcome& outcome : pending.proposed | std::views::reverse) {
-    if (!log().Seen(partition_).Contains(outcome.dots.front())) continue;
-    context_.End(id, std::move(outcome));
-    return true;
-  }
-  pending.proposed.clear();
-  return false;
+  if (!std::exchange(pending.is_proposed, false)) return false;
+  if (!log().Seen(partition_).Contains(pending.outcome.dots.front())) return false;
+  context_.End(id);
+  return true;
 }
 
 void Sequencer::RunOrQueue(Moment now) {
@@ -339,7 +343,7 @@ void Sequencer::Run(Moment now) {
   new_receipts_.clear();
   first_dot_.reset();
   BatchRun run(context_.replica, context_.turn, context_.clock, partition_);
-  const bool may_propose = MayPropose(context_.replica, partition_);
+  const bool may_propose = MayPropose();
   bool waits_to_mint = false;
   std::uint64_t minted = 0;
   for (; closed_ != 0 && !run.IsFull(); --closed_, waiting_.pop_front()) {
@@ -361,7 +365,7 @@ void Sequencer::Run(Moment now) {
       SetAside(now, id, pending);
       continue;
     }
-    BatchOutcome& outcome = pending.outcome.value();
+    const BatchOutcome& outcome = pending.outcome;
     CheckReceipt(pending.order.terms, outcome, receipts_);
     if (!outcome.dots.empty()) {
       if (!first_dot_) first_dot_ = outcome.dots.front();
@@ -369,8 +373,7 @@ void Sequencer::Run(Moment now) {
       minted += outcome.dots.size();
       MERIDIAN_CHECK(outcome.dots.back().actor == first_dot_->actor);
       MERIDIAN_CHECK(outcome.dots.back().sequence + 1 == first_dot_->sequence + minted);
-      pending.proposed.push_back(std::move(outcome));
-      pending.outcome.reset();
+      pending.is_proposed = true;
     }
     batch_.push_back(id);
   }
@@ -388,11 +391,11 @@ void Sequencer::Run(Moment now) {
 bool Sequencer::RunOnce(Moment now, BatchRun& run, PendingOrder& pending) {
   const std::optional<Attempt>& attempt = pending.order.terms.attempt;
   if (const Bytes* const kept = attempt ? receipts_.Find(attempt->command) : nullptr) {
-    pending.outcome = OutcomeOfReceipt(pending.order, *kept);
+    TakeReceipt(pending, *kept);
     return true;
   }
   if (!run.Add(now, pending)) return false;
-  const BatchOutcome& outcome = pending.outcome.value();
+  const BatchOutcome& outcome = pending.outcome;
   if (attempt && outcome.status != BatchStatus::kNotReady &&
       (attempt->is_retry || !outcome.dots.empty())) {
     receipts_.Add(now.monotonic, *attempt, AnswerToKeep(pending.order, outcome));
@@ -407,7 +410,7 @@ void Sequencer::EndRun(Moment now, std::vector<crdt::RowUpdate> rows) {
   bool is_in_doubt = false;
   for (const std::uint64_t id : batch_) {
     const PendingOrder& pending = context_.orders.At(id);
-    if (!pending.proposed.empty()) name = pending.proposed.back().dots.back();
+    if (pending.is_proposed) name = pending.outcome.dots.back();
     waits_for_copies = waits_for_copies || pending.order.terms.waits_for_copies;
     is_in_doubt = is_in_doubt || IsInDoubt(pending.order);
   }
@@ -539,15 +542,14 @@ void Sequencer::Answer() {
   for (const std::uint64_t id : batch_) {
     PendingOrder* const pending = context_.orders.Find(id);
     if (pending == nullptr) continue;
-    std::vector<BatchOutcome>& proposed = pending->proposed;
     // A write is answered only after a vote or a write round.
-    MERIDIAN_CHECK(proposed.empty() || phase_ == Phase::kVoting || phase_ == Phase::kWriting);
+    MERIDIAN_CHECK(!pending->is_proposed || phase_ == Phase::kVoting || phase_ == Phase::kWriting);
     // A change since the ballot was confirmed may be a part of a later sequencer's batch.
     if (has_no_round && !quorums_.is_alone && !pending->order.spans_partition) {
       const std::uint16_t slot = SlotOfToken({LaneOf(*pending)});
       MERIDIAN_CHECK(log().slots().ChangedInRegionAt(slot) <= confirmed_at_);
     }
-    context_.End(id, std::move(proposed.empty() ? pending->outcome.value() : proposed.back()));
+    context_.End(id);
   }
   batch_.clear();
   Enter(Phase::kIdle);
@@ -597,14 +599,14 @@ void Sequencer::FailAll(BatchStatus status) {
 // Answers under the view before count for nothing.
 void Sequencer::FollowView() {
   Resign(Reason::kNewView);
-  const bool may_propose = MayPropose(context_.replica, partition_);
+  const bool may_propose = MayPropose();
   for (const std::uint64_t id : waiting_) {
     const PendingOrder* const pending = context_.orders.Find(id);
     if (pending == nullptr) continue;
     const NamespaceId space = pending->order.place.space;
     const bool has_space =
         space == NamespaceId{} || context_.ring.topology().FindNamespace(space) != nullptr;
-    if (!has_space || (!may_propose && pending->proposed.empty())) {
+    if (!has_space || (!may_propose && !pending->is_proposed)) {
       context_.Fail(id, BatchStatus::kNotReady);
     }
   }

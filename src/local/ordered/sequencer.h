@@ -48,7 +48,7 @@ struct SequencerContext {
   PartitionVoter& voter;
   crdt::HybridClock clock;
   IdTable<PendingOrder> orders{};  // One that has ended is gone from here.
-  std::vector<BatchOutcome> outcomes{};
+  std::vector<IdTable<PendingOrder>::Node> ended{};
   std::vector<PutCoordinator::Minted> minted{};
   std::vector<NodeId> quick_peers{};
   BatchCounters counters{};
@@ -65,8 +65,8 @@ struct SequencerContext {
 
   bool IsTurnFull() const { return spent_in_turn >= kTimeOfAFullTurn; }
 
-  // Requires an order that has not ended.
-  void End(std::uint64_t id, BatchOutcome&& outcome);
+  // Requires an order that has an outcome, and has not ended.
+  void End(std::uint64_t id);
   // Ends the order, unless it has ended. The failure says whether it may have been written.
   void Fail(std::uint64_t id, BatchStatus status);
 };
@@ -82,7 +82,7 @@ class Sequencer {
         round_(context.ring, context.turn, context.quick_peers) {}
 
   // Queues an order of the context.
-  void Add(std::uint64_t id);
+  void Add(std::uint64_t id, Instant deadline);
   // Has the partition taken over, even without an order, so that its highest vote gets written.
   void Recover(Instant until);
   // Begins a batch, if orders wait and none is running. Call this at the end of a turn.
@@ -111,6 +111,8 @@ class Sequencer {
   void SetActive(bool is_active) { is_active_ = is_active; }
   crdt::PartitionKey partition() const { return partition_; }
   bool leads() const { return leads_; }
+  // Returns what local::MayPropose does, and asks the ring only once in each view.
+  bool MayPropose();
   // Whether a replica's report can stand for a barrier.
   bool TakesReports() { return FollowRing().is_of_three; }
   const Majorities& writers() { return FollowRing().writers; }
@@ -245,6 +247,7 @@ class Sequencer {
   Instant wake_at_ = kNever;   // in the phases that ask nobody
 
   Quorums quorums_;
+  std::optional<std::uint64_t> primary_in_;  // In this view, the node is a primary that serves.
   VoterRound round_;
   std::uint64_t round_id_ = 0;
   std::optional<BatchId> own_answer_in_;  // This node counts once that batch is durable.

@@ -111,8 +111,7 @@ void Sequencer::DiscardRun() {
   for (const CommandId command : new_receipts_) receipts_.Withdraw(command);
   for (const std::uint64_t id : batch_) {
     PendingOrder* const pending = context_.orders.Find(id);
-    if (pending == nullptr || pending->proposed.empty()) continue;
-    pending->proposed.clear();
+    if (pending == nullptr || !std::exchange(pending->is_proposed, false)) continue;
     // Its second run must not be answered from the receipt of the first.
     const std::optional<Attempt>& attempt = pending->order.terms.attempt;
     MERIDIAN_CHECK(!attempt || receipts_.Find(attempt->command) == nullptr);

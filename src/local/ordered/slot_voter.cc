@@ -62,8 +62,7 @@ bool SlotVoter::MayVote(crdt::PartitionKey partition) const {
   const bool is_voter = ring_.stage() == topology::Stage::kTransitional
                             ? ring_.IsWritten(partition, self)
                             : ring_.IsMine(partition);
-  return is_voter && replica_.log().Holds(partition) && !replica_.Lacks(partition) &&
-         !HasLostVotes(partition);
+  return is_voter && replica_.log().HoldsAllOf(partition) && !HasLostVotes(partition);
 }
 
 OrderCall SlotVoter::PageFrom(const OrderCall& call) const {

@@ -1,6 +1,7 @@
 #include "local/replica/local_rows.h"
 
 #include "base/fail_stop.h"
+#include "base/joined.h"
 
 namespace meridian::local {
 namespace {
@@ -11,24 +12,21 @@ constexpr std::uint32_t kRowsOfAGlance = 8;
 
 }  // namespace
 
-crdt::Row LocalRows::FindAt(const Bytes& storage_key) {
+const crdt::Row& LocalRows::Look(const Bytes& storage_key) {
   ++rows_touched_;
   if (const auto written = written_.find(storage_key); written != written_.end()) {
     return written->second.row;
   }
-  crdt::Row scratch;
-  const crdt::Row* const row = replica_.Look(storage_key, scratch);
-  has_met_damage_ = has_met_damage_ || row == nullptr;
-  return row == nullptr ? crdt::Row{} : *row;
+  if (const crdt::Row* const row = replica_.Look(storage_key, scratch_)) return *row;
+  has_met_damage_ = true;
+  return scratch_ = {};
 }
 
 bool LocalRows::ReadCached(ByteView value_key, const std::vector<Bytes>& elements,
                            std::map<Bytes, crdt::Row>& rows) const {
   std::map<Bytes, crdt::Row> found;
   for (const Bytes& element : elements) {
-    Bytes key;
-    key.reserve(value_key.size() + element.size());
-    key.append(value_key).append(element);
+    Bytes key = Joined(value_key, element);
     if (written_.contains(key)) continue;
     const crdt::Row* const row = replica_.LookInCache(key);
     if (row == nullptr) return false;

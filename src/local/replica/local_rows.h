@@ -23,7 +23,9 @@ class LocalRows {
   LocalRows(Replica& replica, Turn& turn) : replica_(replica), turn_(turn) {}
 
   crdt::Row Find(const crdt::RowKey& key) { return FindAt(crdt::StorageKey(key)); }
-  crdt::Row FindAt(const Bytes& storage_key);
+  crdt::Row FindAt(const Bytes& storage_key) { return Look(storage_key); }
+  // The same without a copy. The result is valid until anything else is read or written.
+  const crdt::Row& Look(const Bytes& storage_key);
   // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
   Bytes Read(OrderRange range, std::map<Bytes, crdt::Row>& rows);
   // `before` is what Find returns.
@@ -66,6 +68,7 @@ class LocalRows {
   std::map<Bytes, crdt::RowUpdate> written_;  // These are keyed by storage key.
   std::map<Bytes, types::Tally> tallies_;     // These are keyed by CollectionOf.
   std::vector<crdt::Dot> minted_;
+  crdt::Row scratch_;  // This is the last row that had to be decoded.
   bool has_met_damage_ = false;
   std::size_t rows_touched_ = 0;
 };

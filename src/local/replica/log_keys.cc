@@ -4,6 +4,7 @@
 
 #include "base/big_endian.h"
 #include "base/hash.h"
+#include "base/joined.h"
 #include "crdt/row_key.h"
 #include "crdt/types/header.h"
 
@@ -24,11 +25,8 @@ void AppendPartition(Bytes& out, crdt::PartitionKey partition) {
 }  // namespace
 
 Bytes LogKey(crdt::PartitionKey partition, const crdt::Dot& dot) {
-  Bytes key;
-  key.reserve(kLogKeyBytes);
-  AppendPartition(key, partition);
-  AppendBigEndian(key, dot.actor.packed, dot.sequence);
-  return key;
+  return Bytes(ByteView(BigEndian(partition.placement.value, partition.partition.value,
+                                  dot.actor.packed, dot.sequence)));
 }
 
 Bytes LogEnd(crdt::PartitionKey partition) {
@@ -78,9 +76,7 @@ Expiry ExpiryOfKey(ByteView key) {
 }
 
 Bytes LogValue(ByteView storage_key) {
-  Bytes value(1, kLogVersion);
-  value += storage_key.substr(kPlacementAndToken);
-  return value;
+  return Joined(ByteView(&kLogVersion, 1), storage_key.substr(kPlacementAndToken));
 }
 
 Result<Bytes> StorageKeyOfLog(crdt::PartitionKey partition, ByteView value) {

@@ -124,6 +124,10 @@ class PartitionLog {
     const State* state = Find(key);
     return state != nullptr && state->filling;
   }
+  bool HoldsAllOf(crdt::PartitionKey key) const {
+    const State* state = Find(key);
+    return state != nullptr && !state->filling;
+  }
 
   // Its row does not show this dot, which is logged here: the log row may go one day.
   void NoteOverwritten(crdt::PartitionKey key, const crdt::Dot& dot);

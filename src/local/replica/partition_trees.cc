@@ -155,6 +155,9 @@ PartitionTrees::State& PartitionTrees::At(crdt::PartitionKey key) {
 }
 
 const PartitionTrees::State* PartitionTrees::Find(crdt::PartitionKey key) const {
+  // That is its place at a node that holds all partitions of the first placement.
+  const std::size_t likely = key.partition.value;
+  if (likely < places_.size() && places_[likely].key == key) return places_[likely].state.get();
   const auto found = std::ranges::lower_bound(places_, key, {}, &Place::key);
   return found == places_.end() || found->key != key ? nullptr : found->state.get();
 }

@@ -117,7 +117,8 @@ class Replica {
   // Whether this node is to have the partition and has not all of it (rule 9): it is being filled,
   // or what was here of it is being erased, after which it begins anew. Then it answers no reads.
   bool Lacks(crdt::PartitionKey key) const {
-    return log_.Holds(key) ? log_.IsIncomplete(key) : ring_.IsWritten(key, {ring_.self().number});
+    if (log_.HoldsAllOf(key)) return false;
+    return log_.Holds(key) || ring_.IsWritten(key, {ring_.self().number});
   }
 
   // Joins the row with the stored one, marks its dots as seen and logs them. False when this node

@@ -57,7 +57,7 @@ class SequencersCopy final : public types::HomeSource {
       : rows_(rows), watched_(watched), ring_(ring), placement_(placement) {}
 
   types::StoredValue Read(NamespaceId space, const Bytes& row) override {
-    const crdt::Row stored = rows_.Find({placement_, space, row, {}});
+    const crdt::Row& stored = rows_.Look(crdt::StorageKeyOfValue(placement_, space, row));
     const std::optional<ByteView> value = ValueOfHomeRow(stored);
     return {value ? std::optional(Bytes(*value)) : std::nullopt, stored.MaxStamp().packed};
   }
@@ -254,8 +254,8 @@ local::BatchOrder OrderOfHomeStep(const api::Transact& step, const topology::Nam
                              {}});
   order.may_write = step.writes;
   order.spans_partition = true;
-  order.decide_locally = [&ring, &options, id = space.id, &step, given = std::move(given)](
-                             Moment now, local::LocalRows& rows, bool) {
+  order.decide = [&ring, &options, id = space.id, &step, given = std::move(given)](
+                     Moment now, local::LocalRows& rows, bool) {
     return RunAtHome(now, step, *ring.topology().FindNamespace(id), {ring, options, given, rows});
   };
   return order;

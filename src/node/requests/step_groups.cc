@@ -12,7 +12,7 @@ constexpr Duration kAnswersHeldAtMost = std::chrono::milliseconds(250);
 }  // namespace
 
 std::uint64_t StepGroups::Begin(RequestTag tag, std::shared_ptr<api::Exchange> whole) {
-  const std::size_t parts = whole->parts.size();
+  const std::size_t parts = whole->steps.size();
   of_clients_.emplace_hint(of_clients_.end(), ++last_number_,
                            OfClient{tag, std::move(whole), parts});
   return last_number_;

@@ -1,6 +1,6 @@
 // Collects the answers to steps that have come in one request, so that they return together.
 //
-//     of a connection at this node    each answer is left in its part, and the last one ends it
+//     of a connection at this node    each answer is left where its step says
 //     of a peer                       one ForwardedGroup has them all
 //
 // A peer does not wait for ever. So when some of its steps are slow, the others are answered first,

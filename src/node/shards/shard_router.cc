@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/home_backup.h"
+#include "api/request_rules.h"
 #include "base/check.h"
 #include "base/overloaded.h"
 
@@ -47,7 +48,7 @@ void ShardRouter::Submit(const ShardMap& map, std::shared_ptr<api::Exchange> exc
   unsigned shard = 0;
   if (exchange->shard) {
     shard = *exchange->shard;
-  } else if (!exchange->parts.empty()) {
+  } else if (!exchange->steps.empty()) {
     return SubmitSteps(map, std::move(exchange), std::move(answered));
   } else if (const auto* const on_key = std::get_if<api::KeyCommand>(&exchange->command)) {
     shard = ShardOfCommand(map, *on_key);
@@ -87,21 +88,21 @@ void ShardRouter::SubmitSteps(const ShardMap& map, std::shared_ptr<api::Exchange
                               Answered answered) {
   std::vector<Share> shares;
   std::array<api::Exchange*, kShardsMax> groups{};
-  for (const std::shared_ptr<api::Exchange>& part : whole->parts) {
-    const unsigned shard = ShardOfCommand(map, std::get<api::KeyCommand>(part->command));
+  for (const api::Step& step : whole->steps) {
+    const unsigned shard = ShardOfCommand(map, *step.command);
     api::Exchange*& group = groups.at(shard);
     if (group == nullptr) {
       shares.push_back({shard, std::make_shared<api::Exchange>()});
       group = shares.back().exchange.get();
     }
-    group->command_bytes += part->command_bytes;
-    group->parts.push_back(part);
+    group->command_bytes += api::CarriedBytesOf(*step.command);
+    group->steps.push_back(step);
   }
   if (shares.size() == 1) return Send(shares[0].shard, std::move(whole), std::move(answered));
   const auto join = [](std::vector<Share>& all) {
     for (const Share& share : all) {
       if (share.body.empty()) continue;
-      for (const auto& part : share.exchange->parts) part->body = share.body;
+      for (const api::Step& step : share.exchange->steps) *step.body = share.body;
     }
     return Bytes();
   };

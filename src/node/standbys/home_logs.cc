@@ -383,8 +383,8 @@ void HomeLogs::BeginSteps(Moment now) {
         .place = local::OrderPlace::Of(KeyOfHomeRow(ring_.topology(), id, homelog::DoubtRow())),
         .timeout = kLogStepTimeout,
         .spans_partition = true};
-    order.decide_locally = [&ring = ring_, placement = id, member = home.member](
-                               Moment at, local::LocalRows& local_rows, bool) {
+    order.decide = [&ring = ring_, placement = id, member = home.member](
+                       Moment at, local::LocalRows& local_rows, bool) {
       local::RangeDecision decided;
       CopyRows rows(local_rows, ring.topology(), placement);
       std::optional<homelog::StepResult> result = member->RunStep(at, rows);

@@ -86,31 +86,26 @@ class TransactionSlot final : public types::OrderedSlot {
     return interpreter(step, now, *this);
   }
 
-  // A program that is refused as a whole has the refusal for its result.
-  local::RangeDecision Decide(api::ClientAnswer&& result) {
-    local::RangeDecision decided;
+  // Completes a decision that has only the program's result. If the program is refused as a whole,
+  // the refusal replaces that.
+  void Decide(local::RangeDecision& decided) {
     decided.spent = spent_;
     decided.waits = run_.waits;
-    if (run_.waits) return decided;
+    if (run_.waits) return;
     local::BatchDecision& decision = decided.decision;
     if (misrouted_) {
       decision.is_met = false;
       decision.only_reads = !step_->writes;
       decision.result = *std::move(misrouted_);
-      return decided;
+      return;
     }
-    decision.is_met =
-        !run_.usage.IsTooLarge() && api::SizeOf(result) <= limits().reply_bytes() && !run_.no_room;
+    decision.is_met = !run_.usage.IsTooLarge() &&
+                      api::SizeOf(decision.result) <= limits().reply_bytes() && !run_.no_room;
     decision.only_reads = !run_.may_write;
-    if (!decision.is_met) {
-      decision.result = run_.no_room.value_or(TooLargeForOneStep(limits()));
-      return decided;
-    }
-    decision.result = std::move(result);
-    if (!run_.may_write) return decided;
+    if (!decision.is_met) decision.result = run_.no_room.value_or(TooLargeForOneStep(limits()));
+    if (!decision.is_met || !run_.may_write) return;
     if (first_) first_->MoveWritesTo(decided);
     for (auto& [name, key] : others_) key.MoveWritesTo(decided);
-    return decided;
   }
 
  private:
@@ -178,11 +173,12 @@ local::RangeDecision DecideWithIncrements(const ConditionalWrite& write,
 
 }  // namespace
 
-std::function<local::RangeDecision(Moment, local::LocalRows&)> DecisionWithIncrements(
-    ConditionalWrite write, std::vector<crdt::RowKey> keys, const topology::Ring& ring,
-    local::Minter& minter) {
+local::BatchOrder::Decide DecisionWithIncrements(ConditionalWrite write,
+                                                 std::vector<crdt::RowKey> keys,
+                                                 const topology::Ring& ring,
+                                                 local::Minter& minter) {
   return [write = std::move(write), keys = std::move(keys), &ring, &minter](
-             Moment now, local::LocalRows& copy) {
+             Moment now, local::LocalRows& copy, bool) {
     return DecideWithIncrements(write, keys,
                                 {.copy = copy,
                                  .ring = ring,
@@ -201,17 +197,20 @@ local::RangeDecision RunStep(Moment now, const KeyRequest& request, const RingNo
   const api::Transact& step = *api::WriteIn<api::Transact>(request.command);
   TransactionRun run = RunAt(now, request.place(), rows, options.memory_bytes);
   run.shortage = request.shortage;
+  run.first_key = {request.row.key, request.token};
   run.may_write = step.writes;
   run.has_waited = has_waited;
   TransactionSlot slot(run);
-  return slot.Decide(slot.Interpret(options.interpreter, step, now));
+  local::RangeDecision decided{.decision{.result = slot.Interpret(options.interpreter, step, now)}};
+  slot.Decide(decided);
+  return decided;
 }
 
 local::BatchOrder OrderOfDelete(const crdt::RowKey& key,
                                 std::function<bool(types::OpenKey&)> is_due) {
   local::BatchOrder order{.place = local::OrderPlace::Of(key)};
-  order.decide_locally = [place = order.place, name = key.key, is_due = std::move(is_due)](
-                             Moment now, local::LocalRows& rows, bool has_waited) {
+  order.decide = [place = order.place, name = key.key, is_due = std::move(is_due)](
+                     Moment now, local::LocalRows& rows, bool has_waited) {
     TransactionRun run = RunAt(now, place, rows, UINT64_MAX);
     run.may_write = run.is_eviction = true;
     run.has_waited = has_waited;
@@ -220,7 +219,9 @@ local::BatchOrder OrderOfDelete(const crdt::RowKey& key,
     const bool deletes = is_due(open);
     if (deletes) open.Erase();
     if (!deletes || slot.TakeRefusal()) slot.Abort();
-    return slot.Decide({});
+    local::RangeDecision decided;
+    slot.Decide(decided);
+    return decided;
   };
   return order;
 }

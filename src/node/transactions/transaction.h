@@ -26,11 +26,11 @@ local::RangeDecision RunStep(Moment now, const KeyRequest& request, const RingNo
 // fails when its turn has come, its outcome says that it has only read.
 local::BatchOrder OrderOfDelete(const crdt::RowKey& key,
                                 std::function<bool(types::OpenKey&)> is_due);
-// Returns BatchOrder::decide_on_more for a conditional write that judges and replaces the
+// Returns BatchOrder::decide for a conditional write that judges and replaces the
 // increments beside its value too. `keys` are those of its order.
-std::function<local::RangeDecision(Moment, local::LocalRows&)> DecisionWithIncrements(
-    ConditionalWrite write, std::vector<crdt::RowKey> keys, const topology::Ring& ring,
-    local::Minter& minter);
+local::BatchOrder::Decide DecisionWithIncrements(ConditionalWrite write,
+                                                 std::vector<crdt::RowKey> keys,
+                                                 const topology::Ring& ring, local::Minter& minter);
 
 // Makes the outcome's result its answer, also if it has failed.
 void AnswerTransaction(local::BatchOutcome& outcome);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/joined.h"
 
 namespace meridian::node {
 namespace {
@@ -27,16 +28,13 @@ std::size_t ValueBytesIn(const crdt::Row& row) {
 TransactionRows::TransactionRows(TransactionRun& run, ByteView name)
     : run_(run),
       key_{run.space.placement, run.space.id, Bytes(name), {}},
-      token_(key_.token()),
+      token_(run.TokenOf(name)),
       value_key_(run.AllowsReading(name, token_) ? crdt::StorageKey(key_, token_) : Bytes()),
       knows_value_(value_key_.empty()),
       known_first_(value_key_.empty() ? crdt::kEndOfElements : ByteView()) {}
 
 Bytes TransactionRows::StorageKeyOf(ByteView element) const {
-  Bytes key;
-  key.reserve(value_key_.size() + element.size());
-  key.append(value_key_).append(element);
-  return key;
+  return Joined(value_key_, element);
 }
 
 ByteView TransactionRows::KnownUntil(ByteView from) const {
@@ -67,10 +65,10 @@ bool TransactionRows::CountVisit(const crdt::Row& row) {
 }
 
 void TransactionRows::LoadRow(ByteView element) {
-  crdt::Row row =
-      element.empty() ? run_.copy.FindAt(value_key_) : run_.copy.FindAt(StorageKeyOf(element));
-  if (row == crdt::Row{}) return;
-  const auto [at, is_new] = rows_.try_emplace(Bytes(element), std::move(row));
+  const crdt::Row& row =
+      element.empty() ? run_.copy.Look(value_key_) : run_.copy.Look(StorageKeyOf(element));
+  if (row.context.empty() && row.versions.empty()) return;
+  const auto [at, is_new] = rows_.try_emplace(Bytes(element), row);
   if (is_new) CountRead(element, at->second);
 }
 

@@ -1,7 +1,6 @@
 #include "node/transactions/transaction_run.h"
 
 #include "api/request_rules.h"
-#include "base/cluster_slot.h"
 #include "base/hash.h"
 #include "local/replica/slot_changes.h"
 #include "node/requests/key_request.h"
@@ -17,7 +16,7 @@ api::ClientAnswer OtherSlot() {
 
 std::optional<api::ClientAnswer> ObjectionInRun(const TransactionRun& run,
                                                 const api::KeyCommand& request) {
-  if (SlotOf(api::OnKeyOf(request).key) != run.slot) return OtherSlot();
+  if (local::SlotOfToken(run.TokenOf(api::OnKeyOf(request).key)) != run.slot) return OtherSlot();
   if (api::IsWrite(request) && !run.may_write)
     return api::Refused(api::Status::kForbidden, "this transaction is read-only");
   return api::ObjectionInTransaction(run.ring, request);

@@ -50,6 +50,10 @@ struct TransactionRun {
   bool Allows(const api::KeyCommand& request);
   // Does the same for opening a key.
   bool AllowsReading(ByteView key, Token token);
+  Token TokenOf(ByteView key) const {
+    return first_key && first_key->first == key ? first_key->second
+                                                : meridian::TokenOf(space.id, key);
+  }
   Random Dice();
   // Whether several regions write under `merge: strict`, so that a write must merge exactly.
   bool MustMergeExactly() const;
@@ -63,6 +67,7 @@ struct TransactionRun {
   std::uint16_t slot = 0;
   WallTime now;
   local::Shortage shortage{};
+  std::optional<std::pair<ByteView, Token>> first_key{};  // Its request was routed by this.
   bool may_write = false;
   // A run that has waited takes the summary that it waited for, even if a member's own TTL has
   // passed since.

@@ -67,11 +67,10 @@ void CountFallback(const Call& call, Fallback why) {
 }
 
 // A command that can fall back does not wait for a majority longer than any other request.
-api::Transact StepOf(const Call& call, std::shared_ptr<Program> program, std::size_t place,
-                     bool may_fall_back) {
-  api::Transact step = StepFor(call, std::move(program), place);
-  if (may_fall_back) step.options.timeout_ms = 0;
-  return step;
+void AddStep(Call& call, std::shared_ptr<Program> program, std::size_t place) {
+  api::Transact& step = call.AddStep();
+  FillStep(step, call, std::move(program), place);
+  if (WorksWithoutMajority(call)) step.options.timeout_ms = 0;
 }
 
 bool IsErrorReply(const Bytes& reply) {
@@ -151,10 +150,9 @@ void OnStep(Call& call, std::size_t followers) {
 
 void SendStep(Call& call) {
   const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
-  const bool may_fall_back = WorksWithoutMajority(call);
   call.takes_failures = true;
-  call.AskStep(StepOf(call, call.LendWords(followers), 0, may_fall_back),
-               [followers](Call& answered) { OnStep(answered, followers); });
+  AddStep(call, call.LendWords(followers), 0);
+  call.then = [followers](Call& answered) { OnStep(answered, followers); };
 }
 
 // DEL, EXISTS, MGET and MSET treat each key by itself, so they can be split by slot.
@@ -178,8 +176,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   void Send(Call& call) {
     const auto program = std::make_shared<Program>();
     program->units.resize(parts_.size());
-    std::vector<api::Command> steps;
-    steps.reserve(parts_.size());
+    call.asked.reserve(parts_.size());
     for (std::size_t part = 0; part < parts_.size(); ++part) {
       std::vector<std::vector<Bytes>>& commands = program->units[part].commands;
       for (const Key& key : parts_[part]) {
@@ -189,10 +186,10 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
         }
         AppendKey(call, key.place, commands.back());
       }
-      steps.emplace_back(StepOf(call, program, part, WorksWithoutMajority(call)));
+      AddStep(call, program, part);
     }
     call.takes_failures = true;
-    call.Ask(std::move(steps), [self = shared_from_this()](Call& done) { self->OnSteps(done); });
+    call.then = [self = shared_from_this()](Call& done) { self->OnSteps(done); };
   }
 
  private:
@@ -281,6 +278,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
 
 // Its handler only replies with an error.
 bool IsMalformed(const Call& call) {
+  if (HasOneKey(*call.command)) return call.words.size() < 2;
   const KeyPlaces places = KeyPlacesOf(*call.command, call.words);
   const bool has_keys = places.has_destination || places.first < places.end;
   return !has_keys || (places.step == 2 && call.words.size() % 2 == 0);
@@ -293,8 +291,9 @@ std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
   std::optional<std::uint16_t> slot;
   bool is_shared = true;
   ForEachKey(*call.command, call.words, [&](ByteView key) {
+    if (!is_shared) return;
     const std::uint16_t own = SlotOf(key);
-    is_shared = is_shared && slot.value_or(own) == own;
+    is_shared = slot.value_or(own) == own;
     slot = own;
   });
   return is_shared ? slot : std::nullopt;

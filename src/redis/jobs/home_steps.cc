@@ -138,7 +138,8 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
       broadcasts.emplace_back(BroadcastOf(call, std::move(message.body)));
     }
     if (unit.messages.empty()) {
-      ReplyWithUnit(MemberOf(call, place), std::exchange(unit, {}));
+      ReplyWithUnit(MemberOf(call, place), std::move(unit));
+      unit.messages.clear();
     } else if (place != 0) {
       ReplyWithUnit(MemberOf(call, place), unit);
     }
@@ -249,7 +250,8 @@ void AskHome(Call& call, api::Transact step, SentToHome sent) {
     sent.wait.key = step.key;
   }
   call.least_room = sent.writes.size() * kRoomOfAUnit;
-  call.AskStep(std::move(step), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
+  call.AddStep() = std::move(step);
+  call.then = [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); };
 }
 
 void RenewWait(Call& call, std::uint64_t probe, HomeWait wait) {
@@ -281,6 +283,7 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   program.waited_ms = WaitedMsOf(call);
   program.audited_flushes = wait.audited_flushes;
   const bool is_probe = task == api::HomeTask::kProbe;
+  program.units.reserve(1 + call.followers.size());
   std::vector<bool> writes;
   std::size_t bytes = 0;
   for (std::size_t place = 0; place <= (is_probe ? 0 : call.followers.size()); ++place) {

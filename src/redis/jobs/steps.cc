@@ -39,17 +39,22 @@ bool MayReadNearest(const Call& call) {
          (!command.Has(kBlocks) || std::ranges::none_of(call.words, says_block));
 }
 
-api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::size_t place) {
-  program->is_resp3 = call.reply.resp() == Resp::k3;
-  for (const std::vector<Bytes>& words : program->units[place].commands) {
-    if (!FindCommand(words[0])->Has(kScript)) continue;
-    program->may_use_all |= MayPublish(call);
-    program->forbids_script_writes = call.database.merge.refuses_winners;
+void FillStep(api::Transact& step, const Call& call, std::shared_ptr<Program> program,
+              std::size_t place) {
+  Program& terms = *program;
+  terms.is_resp3 = call.reply.resp() == Resp::k3;
+  if (FillStep(step, call.database.space, std::move(program), place)) {
+    terms.may_use_all |= MayPublish(call);
+    terms.forbids_script_writes = call.database.merge.refuses_winners;
   }
-  api::Transact step = TransactOf(call.database.space, std::move(program), place);
   const auto follows_nearest = [](const Call* follower) { return MayReadNearest(*follower); };
   if (!step.writes && MayReadNearest(call) && std::ranges::all_of(call.followers, follows_nearest))
     step.options.level = api::Level::kOne;
+}
+
+api::Transact TransactOf(const Call& call, Unit unit) {
+  api::Transact step;
+  FillStep(step, call, api::ProgramOf(std::move(unit)), 0);
   return step;
 }
 

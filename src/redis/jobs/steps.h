@@ -14,12 +14,11 @@ inline constexpr ByteView kCrossSlot =
 bool IsOneSlot(const std::vector<ByteView>& keys);
 // Whether one copy may answer the call, outside the order of its keys.
 bool MayReadNearest(const Call& call);
-// Gives the program the call's protocol and rights, and returns the step of the unit at that place.
-// Requires commands to which nothing is objected.
-api::Transact StepFor(const Call& call, std::shared_ptr<Program> program, std::size_t place = 0);
-inline api::Transact TransactOf(const Call& call, Unit unit) {
-  return StepFor(call, api::ProgramOf(std::move(unit)));
-}
+// Gives the program the call's protocol and rights, and makes an empty step that of the unit at
+// that place. Requires commands to which nothing is objected.
+void FillStep(api::Transact& step, const Call& call, std::shared_ptr<Program> program,
+              std::size_t place);
+api::Transact TransactOf(const Call& call, Unit unit);
 
 // Whether its token may write to all namespaces.
 bool MayUseAllSpaces(const Client& client);

@@ -99,13 +99,9 @@ void RedisConnection::Send(const std::vector<RedisWords>& commands, Replied repl
 }
 
 void RedisConnection::Advance() {
-  for (const redis::RequestGroup& group : redis::GroupRequests(conversation_.TakeRequests())) {
+  for (const redis::Conversation::Outgoing& one : conversation_.TakeBatches()) {
     ++requests_;
-    if (group.requests.size() > 1) {
-      AskTogether(group);
-    } else {
-      for (const redis::Conversation::Request& request : group.requests) Ask(request);
-    }
+    std::visit([this](const auto& request) { Ask(request); }, one);
   }
   const topology::Topology& topology = cluster_.topology();
   const bool is_of_home = options_.spaces.empty() ||
@@ -156,19 +152,17 @@ void RedisConnection::OnAnswer(const redis::Conversation::Request& request,
   Advance();
 }
 
-void RedisConnection::LimitBeginning(api::Command& command) const {
-  if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {
-    api::OnKeyOf(*on_key).options.begin_by_us =
-        PeerClock::Told(cluster_.at(node_).ClockAt(cluster_.now() + options_.patience));
-  }
+void RedisConnection::LimitBeginning(api::KeyCommand& command) const {
+  api::OnKeyOf(command).options.begin_by_us =
+      PeerClock::Told(cluster_.at(node_).ClockAt(cluster_.now() + options_.patience));
 }
 
-void RedisConnection::AskTogether(const redis::RequestGroup& group) {
-  for (const auto& part : group.exchange->parts) LimitBeginning(part->command);
-  cluster_.Route(node_, group.exchange,
-                 [this, self = shared_from_this(), group](const Bytes& body) {
+void RedisConnection::Ask(const redis::Conversation::Batch& batch) {
+  for (const api::Step& step : batch.exchange->steps) LimitBeginning(*step.command);
+  cluster_.Route(node_, batch.exchange,
+                 [this, self = shared_from_this(), batch](const Bytes& body) {
                    if (is_closed_) return;
-                   redis::AnswerGroup(conversation_, cluster_.at(node_).Now(), group, body);
+                   conversation_.OnAnswer(cluster_.at(node_).Now(), batch, body);
                    Advance();
                  });
 }
@@ -178,8 +172,8 @@ void RedisConnection::Ask(const redis::Conversation::Request& request) {
   const auto answered = [self = shared_from_this(), request](const api::ClientAnswer& answer) {
     self->OnAnswer(request, answer);
   };
-  LimitBeginning(command);
-  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  if (on_key != nullptr) LimitBeginning(*on_key);
   if (on_key != nullptr && cluster_.IsUp(node_))
     request.exchange->shard = static_cast<std::uint8_t>(cluster_.ShardFor(node_, *on_key));
   cluster_.Ask(node_, command, answered);

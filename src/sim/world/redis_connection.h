@@ -17,7 +17,6 @@
 #include <vector>
 
 #include "redis/conversation.h"
-#include "redis/request_groups.h"
 #include "sim/world/redis_wire.h"
 #include "sim/world/sim_cluster.h"
 
@@ -63,8 +62,8 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
   void Advance();
   void Deliver(ByteView replies);
   void Write();
-  void LimitBeginning(api::Command& command) const;
-  void AskTogether(const redis::RequestGroup& group);
+  void LimitBeginning(api::KeyCommand& command) const;
+  void Ask(const redis::Conversation::Batch& batch);
   void Ask(const redis::Conversation::Request& request);
   void OnAnswer(const redis::Conversation::Request& request, const api::ClientAnswer& answer);
   void Settle(const std::vector<api::SettlePops>& all);

@@ -87,6 +87,8 @@ class HomeDatabase final : public PageStore {
   // Erases up to so many abandoned pages. Returns whether more are left.
   bool CollectGarbage(std::size_t pages_max);
   void Save();
+  // Lets the next unit go on with this object. Requires that nothing was written since it was made.
+  void CloseKeys() { keys_.clear(); }
 
   const Bytes* ReadPage(std::uint64_t page) override;
   std::uint64_t NewPage() override { return ++ChangeControl().last_id; }

@@ -66,7 +66,9 @@ void HomeKey::Load() {
   Result<Record> record =
       DecodeVersioned<Record>(is_paged ? kPagedStringVersion : kKeyRecordVersion, *stored.value);
   if (!record) return database_.ReportDamage();
-  SwapContents(*record);
+  head_ = std::move(record->head);
+  entries_.root() = std::move(record->entries);
+  index_.root() = std::move(record->index);
   kind_ = record->kind;
   id_ = record->id;
   version_ = record->version;

@@ -110,6 +110,7 @@ void HomeSlot::Block(Blocking blocking) {
 }
 
 void HomeSlot::Begin(UnitTerms terms) {
+  if (std::exchange(writes_before_unit_, rows_.writes()) != rows_.writes()) CloseDatabases();
   unit_terms_ = terms;
   rows_.SetIndispensable(terms.is_owed);
   unit_.emplace(HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed,
@@ -133,14 +134,19 @@ std::optional<SlotRefusal> HomeSlot::Commit() {
   AppendAll(own.littered, effects_.littered);
   AppendAll(own.notifications, effects_.notifications);
   effects_.expired_keys += own.expired_keys;
+  if (writes_before_unit_ != rows_.writes()) CloseDatabases();
   selected_ = nullptr;
-  databases_.clear();
+  for (auto& [space, one] : databases_) one.CloseKeys();
   return std::nullopt;
 }
 
-void HomeSlot::Rollback() {
+void HomeSlot::CloseDatabases() {
   selected_ = nullptr;
   databases_.clear();
+}
+
+void HomeSlot::Rollback() {
+  CloseDatabases();
   rows_.Rollback();
 }
 

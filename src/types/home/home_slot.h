@@ -111,13 +111,16 @@ class HomeSlot final : public OrderedSlot {
 
  private:
   HomeDatabase& DatabaseOf(const HomeDatabaseInfo& info);
+  void CloseDatabases();
 
   HomeSource& source_;
   const HomeTerms terms_;
   HomeRows rows_;
   UnitTerms unit_terms_;
   std::optional<HomeUnitState> unit_;
+  // Units that only read share these, and so decode each control row once.
   std::map<NamespaceId, HomeDatabase> databases_;
+  std::uint64_t writes_before_unit_ = 0;
   HomeDatabase* selected_ = nullptr;  // Null stands for that of the request.
   std::optional<Blocking> blocking_;
   std::vector<Command> owed_;

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/cluster_slot.h"
 #include "base/hash.h"
+#include "base/joined.h"
 
 namespace meridian::types {
 namespace {
@@ -42,7 +43,7 @@ HomeLayout::HomeLayout(PartitionId partition, unsigned partition_bits)
 }
 
 Bytes HomeLayout::Tagged(std::uint64_t slot, ByteView name) const {
-  return HashTagOf(TagNumbersBySlot()[first_slot_ + slot]).append(name);
+  return Joined("{", BigEndian(TagNumbersBySlot()[first_slot_ + slot]), "}", name);
 }
 
 PositionRange HomeLayout::Between(std::uint64_t from, std::uint64_t to) const {

@@ -22,12 +22,14 @@ std::size_t BytesOfValue(const StoredValue& stored) {
 }  // namespace
 
 HomeRows::Cached* HomeRows::Find(NamespaceId space, const Bytes& row) {
-  Name name(space, row);
-  const auto at = cached_.lower_bound(name);
-  if (at != cached_.end() && at->first == name) return &at->second;
+  const auto at = cached_.lower_bound(NameView(space, row));
+  if (at != cached_.end() && at->first.first == space && at->first.second == row)
+    return &at->second;
   if (!Afford(kWorkOfARead)) return nullptr;
-  Cached& read =
-      cached_.emplace_hint(at, std::move(name), Cached{source_.Read(space, row)})->second;
+  Cached& read = cached_
+                     .emplace_hint(at, std::piecewise_construct, std::forward_as_tuple(space, row),
+                                   std::forward_as_tuple(source_.Read(space, row)))
+                     ->second;
   usage_.read_bytes += BytesOfValue(read);
   return &read;
 }
@@ -44,7 +46,7 @@ const StoredValue& HomeRows::Read(NamespaceId space, const Bytes& row) {
 }
 
 void HomeRows::Release(NamespaceId space, const Bytes& row) {
-  if (const auto at = cached_.find({space, row}); at != cached_.end()) Release(at->second);
+  if (const auto at = cached_.find(NameView(space, row)); at != cached_.end()) Release(at->second);
 }
 
 void HomeRows::Release(Cached& cached) {
@@ -58,6 +60,7 @@ void HomeRows::Release(Cached& cached) {
 void HomeRows::Write(NamespaceId space, const Bytes& row, std::optional<Bytes> value) {
   Cached* const cached = Find(space, row);
   if (cached == nullptr) return;
+  ++writes_;
   if (!value) Release(*cached);
   Cached written{{std::move(value), std::max(crdt::Stamp::Of(now_).packed, cached->stamp) + 1},
                  true};
@@ -76,7 +79,7 @@ RowListing HomeRows::List(NamespaceId space, PositionRange range, std::size_t ro
   if (!Afford(rows_max)) return {{}, range.to};
   RowListing listing = source_.List(space, range, rows_max);
   const auto is_written = [&](const Bytes& row) {
-    const auto at = cached_.find({space, row});
+    const auto at = cached_.find(NameView(space, row));
     return at != cached_.end() && at->second.is_written;
   };
   std::erase_if(listing.rows, is_written);

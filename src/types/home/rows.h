@@ -69,6 +69,14 @@ class HomeSource {
 class HomeRows {
  public:
   using Name = std::pair<NamespaceId, Bytes>;
+  using NameView = std::pair<NamespaceId, ByteView>;
+  struct ByName {
+    using is_transparent = void;  // NOLINT(readability-identifier-naming)
+    bool operator()(const auto& one, const auto& other) const {
+      return one.first != other.first ? one.first < other.first
+                                      : ByteView(one.second).compare(other.second) < 0;
+    }
+  };
   struct Cached : StoredValue {
     bool is_written = false;
     bool is_released = false;  // Its value would have to be read again.
@@ -99,6 +107,8 @@ class HomeRows {
   // Whether the request has done enough for one turn of the node.
   bool IsFull() const;
   std::size_t work() const { return usage_.work; }
+  // This grows with each write, and a rollback does not lower it.
+  std::uint64_t writes() const { return writes_; }
 
   // A request depends on all rows if it lists or counts them, and a flush affects all.
   void NoteDependsOnAll() { depends_on_all_ = true; }
@@ -108,7 +118,7 @@ class HomeRows {
 
   HomeSource& source() const { return source_; }
   // Not all of these are written.
-  std::map<Name, Cached>& cached() { return cached_; }
+  std::map<Name, Cached, ByName>& cached() { return cached_; }
 
  private:
   enum class Limit : std::uint8_t { kNone, kWrittenRows, kWrittenBytes, kReadBytes, kWork };
@@ -132,8 +142,9 @@ class HomeRows {
   bool is_indispensable_ = false;
   bool depends_on_all_ = false;
   bool affects_all_ = false;
-  std::map<Name, Cached> cached_;
+  std::map<Name, Cached, ByName> cached_;
   std::vector<std::pair<Cached*, Cached>> undo_;
+  std::uint64_t writes_ = 0;
   Usage usage_;
   Usage committed_;
   std::optional<SlotRefusal> refusal_;

@@ -15,9 +15,9 @@ std::optional<Item> String::Read(OpenKey& key) {
 // The string is read first, because that needs only its own rows.
 std::optional<String> String::Open(Slot& slot, ByteView name) {
   OpenKey& key = slot.Open(name);
-  std::optional<Item> item = Read(key);
-  if (!item && key.HasOnlyOther(Shape::kString)) return std::nullopt;
-  return String(key, std::move(item));
+  std::optional<String> string(std::in_place, key);
+  if (!string->item() && key.HasOnlyOther(Shape::kString)) string.reset();
+  return string;
 }
 
 Incremented String::Increase(std::int64_t by, ByteView id) {

@@ -10,6 +10,7 @@ namespace meridian::types {
 
 class String {
  public:
+  explicit String(OpenKey& key) : key_(&key), item_(Read(key)) {}
   // Returns nothing if the key holds only another type.
   static std::optional<String> Open(Slot& slot, ByteView name);
   // These two do not mind what else the key holds. The second reads nothing, and deletes all that.
@@ -30,8 +31,6 @@ class String {
   void IncreaseTo(ByteView sum) { key_->AddUpTo(Kind::kRegister, {}, sum); }
 
  private:
-  String(OpenKey& key, std::optional<Item>&& item) : key_(&key), item_(std::move(item)) {}
-
   OpenKey* key_;
   std::optional<Item> item_;
 };

@@ -73,16 +73,22 @@ TEST_F(ShardRouterTest, ACommandGoesToTheShardOfItsPartition) {
 
 TEST_F(ShardRouterTest, TheRefusalOfOneShardFailsOnlyItsOwnSteps) {
   const auto whole = std::make_shared<api::Exchange>();
-  for (const unsigned shard : {2U, 1U, 2U}) whole->parts.push_back(api::ExchangeOf(PutIn(shard)));
+  std::array<api::KeyCommand, 3> commands = {PutIn(2), PutIn(1), PutIn(2)};
+  std::array<api::ClientAnswer, 3> answers;
+  std::array<Bytes, 3> bodies;
+  for (std::size_t i = 0; i < commands.size(); ++i)
+    whole->steps.push_back({&commands.at(i), &answers.at(i), &bodies.at(i)});
   ASSERT_THAT(Submit(whole), ElementsAre(2, 1));
-  EXPECT_THAT(asked_[0].exchange->parts, ElementsAre(whole->parts[0], whole->parts[2]));
+  EXPECT_THAT(asked_[0].exchange->steps,
+              ElementsAre(testing::Field(&api::Step::command, &commands.front()),
+                          testing::Field(&api::Step::command, &commands.back())));
   asked_[0].answered(api::EncodeAnswer(Refused(api::Status::kOverloaded, "later")));
   EXPECT_FALSE(answer_);
   asked_[1].answered({});
   EXPECT_EQ(answer_, Bytes());
-  EXPECT_EQ(StatusOfPart(*whole->parts[0]), api::Status::kOverloaded);
-  EXPECT_EQ(StatusOfPart(*whole->parts[1]), api::Status::kOk);
-  EXPECT_EQ(StatusOfPart(*whole->parts[2]), api::Status::kOverloaded);
+  EXPECT_EQ(StatusOf(whole->steps[0]), api::Status::kOverloaded);
+  EXPECT_EQ(StatusOf(whole->steps[1]), api::Status::kOk);
+  EXPECT_EQ(StatusOf(whole->steps[2]), api::Status::kOverloaded);
 }
 
 TEST_F(ShardRouterTest, ABatchIsAnsweredInItsOrder) {
