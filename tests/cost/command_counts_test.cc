@@ -127,10 +127,10 @@ class CommandCountsTest : public testing::Test, public CountedNode {};
 
 TEST_F(CommandCountsTest, Allocations) {
   const Bytes value(100, 'x');
-  EXPECT_LE(WorkOf({"SET", "key:1234", value}).allocations, 70U);
-  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 30U);
-  EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 70U);
-  EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 70U);
+  EXPECT_LE(WorkOf({"SET", "key:1234", value}).allocations, 36U);
+  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 13U);
+  EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 45U);
+  EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 44U);
 }
 
 // Each word that ends with a colon stands for another key in each command.
@@ -154,9 +154,9 @@ TEST(PipelineCountsTest, CachedKeysNeedNoReadAndFewAllocations) {
   const Bytes value(100, 'x');
   std::vector<Bytes> mget(11, "s:");
   mget[0] = "MGET";
-  const Budget budgets[] = {{{"SET", "s:", value}, 33, 39}, {{"HSET", "h:", "f", value}, 41, 44},
-                            {{"INCR", "c:"}, 44, 32},       {{"GET", "s:"}, 9, 19},
-                            {{"HGETALL", "h:"}, 15, 22},    {mget, 200, 45}};
+  const Budget budgets[] = {{{"SET", "s:", value}, 30, 34}, {{"HSET", "h:", "f", value}, 37, 39},
+                            {{"INCR", "c:"}, 41, 28},       {{"GET", "s:"}, 7, 13},
+                            {{"HGETALL", "h:"}, 13, 16},    {mget, 185, 39}};
   for (const bool is_home : {false, true}) {
     CountedNode node(std::get<topology::Topology>(
         topology::ParseTopology("epoch: 1\n" + (is_home ? HomeTopologyText() : TopologyText()))));

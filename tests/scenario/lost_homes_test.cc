@@ -118,20 +118,20 @@ TEST(LostHomesTest, WithoutTheirRecordItWouldBeginEmpty) {
   EXPECT_EQ(h.Say(h.In(2), {"INCR", "invoice"}), "1");
 }
 
-// The system begins once more, and then loads until that node is up too.
-void BeginWithout(Scenario& s, ProcessId late) {
+// The system begins once more, and then loads until node 1 of region 3 is up too.
+void BeginWithoutOneNode(Scenario& s) {
   for (const ProcessId gateway : s.cluster().gateways()) s.Crash(gateway);
   for (const ProcessId node : s.cluster().nodes()) s.Crash(node);
   for (const ProcessId node : s.cluster().nodes()) s.LoseDisk(node);
   for (const ProcessId gateway : s.cluster().gateways()) s.Restart(gateway);
   for (const ProcessId node : s.cluster().nodes()) {
-    if (node != late) s.Restart(node);
+    if (node != Scenario::Node(3, 1)) s.Restart(node);
   }
   s.RunFor(std::chrono::seconds(3));
 }
 
-void ExpectOpenWith(Scenario& s, ProcessId late) {
-  s.Restart(late);
+void ExpectOpenOnceAllAreUp(Scenario& s) {
+  s.Restart(Scenario::Node(3, 1));
   s.RunFor(std::chrono::seconds(10));
   for (std::uint32_t node = 1; node <= 3; ++node) {
     EXPECT_THAT(s.Status(Scenario::Node(1, node)),
@@ -142,7 +142,7 @@ void ExpectOpenWith(Scenario& s, ProcessId late) {
 
 TEST(LostHomesTest, ADiskThatIsLostBeforeItsRegionHasEverLoadedClosesNothing) {
   Scenario s(NewSystemWithHome());
-  BeginWithout(s, Scenario::Node(3, 1));
+  BeginWithoutOneNode(s);
   for (const bool loses_disk : {false, true}) {
     for (std::uint32_t node = 1; node <= 3; ++node) {
       ASSERT_THAT(s.Status(Scenario::Node(1, node)), testing::HasSubstr("why_loading"));
@@ -152,12 +152,15 @@ TEST(LostHomesTest, ADiskThatIsLostBeforeItsRegionHasEverLoadedClosesNothing) {
       s.RunFor(std::chrono::seconds(3));
     }
   }
-  ExpectOpenWith(s, Scenario::Node(3, 1));
+  ExpectOpenOnceAllAreUp(s);
 }
 
+// Merged writes do not wait for the third region, which shares none. The system's format does.
 TEST(LostHomesTest, NorDoesOneThatHasTakenMergedWritesMeanwhile) {
-  Scenario s(NewSystemWithHome());
-  BeginWithout(s, Scenario::Node(1, 3));
+  ClusterOptions options = NewSystemWithHome();
+  for (topology::Placement& placement : options.topology.placements) placement.replicas.erase({3});
+  Scenario s(options);
+  BeginWithoutOneNode(s);
   const ProcessId node = Scenario::Node(1, 1);
   ASSERT_EQ(s.Put(node, "milk", "2 litres").message, "");
   s.RunFor(std::chrono::seconds(3));
@@ -166,7 +169,7 @@ TEST(LostHomesTest, NorDoesOneThatHasTakenMergedWritesMeanwhile) {
   s.LoseDisk(node);
   s.Restart(node);
   s.RunFor(std::chrono::seconds(3));
-  ExpectOpenWith(s, Scenario::Node(1, 3));
+  ExpectOpenOnceAllAreUp(s);
 }
 
 TEST(LostHomesTest, ANodeThatIsReplacedLaterKeepsItClosed) {

@@ -43,10 +43,7 @@ TEST_F(RegionsTest, ARegionJoinsAndHoldsAllThatTheOthersHold) {
 TEST_F(RegionsTest, ItJoinsAlthoughTheFileOfANodeNamesFewerShards) {
   four.regions.back().shards = 2;
   s.cluster().JoinRegion(four, kComer);
-  topology::Node added = four.regions.back().nodes.back();
-  ++added.id.value;
-  added.name += "-added";
-  for (topology::Address* at : {&added.http, &added.ring, &added.client}) at->port += 50;
+  const topology::Node added = MakeTopology({4, 1, 1, 3, 4, 4}).regions.back().nodes.back();
   four.regions.back().nodes.push_back(added);
   topology::Topology of_added = four;
   of_added.regions.back().shards = 1;
