@@ -33,8 +33,8 @@ TEST(BlockCacheTest, ABlockThatWasMadeWithoutACacheServesALargerRequestOfItsClas
 }
 
 TEST(BlockCacheTest, AThreadGetsBackOneFullListOfWhatAnotherHasFreed) {
-  constexpr std::size_t kBytes = 504;
-  constexpr std::size_t kOfAList = BlockCache::kBytesOfAListMax / 512;
+  static constexpr std::size_t kBytes = 504;
+  static constexpr std::size_t kOfAList = BlockCache::kBytesOfAListMax / 512;
   BlockCache cache;
   std::vector<void*> blocks(4 * kOfAList);
   for (void*& block : blocks) block = BlockCache::Allocate(kBytes);

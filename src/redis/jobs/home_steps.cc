@@ -138,8 +138,7 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
       broadcasts.emplace_back(BroadcastOf(call, std::move(message.body)));
     }
     if (unit.messages.empty()) {
-      ReplyWithUnit(MemberOf(call, place), std::move(unit));
-      unit.messages.clear();
+      ReplyWithUnit(MemberOf(call, place), std::exchange(unit, {}));
     } else if (place != 0) {
       ReplyWithUnit(MemberOf(call, place), unit);
     }
