@@ -13,10 +13,8 @@ namespace {
 
 constexpr std::uint64_t kSlotsLeast = 4;
 
-Bytes HashTagOf(std::uint16_t number) {
-  Bytes tag = "{";
-  AppendBigEndian(tag, number);
-  return tag + '}';
+Bytes WithHashTag(std::uint16_t number, ByteView name) {
+  return Joined("{", BigEndian(number), "}", name);
 }
 
 // A slot's tag is the lowest number that leads to it, and has no closing brace among its bytes. The
@@ -25,7 +23,7 @@ const std::vector<std::uint16_t>& TagNumbersBySlot() {
   static const std::vector<std::uint16_t> kNumbers = [] {
     std::vector<std::uint16_t> numbers(std::size_t{1} << kSlotBits);
     for (int number = UINT16_MAX; number >= 0; --number) {
-      const Bytes tag = HashTagOf(static_cast<std::uint16_t>(number));
+      const Bytes tag = WithHashTag(static_cast<std::uint16_t>(number), {});
       if (tag.find('}') + 1 == tag.size())
         numbers[SlotOf(tag)] = static_cast<std::uint16_t>(number);
     }
@@ -43,7 +41,7 @@ HomeLayout::HomeLayout(PartitionId partition, unsigned partition_bits)
 }
 
 Bytes HomeLayout::Tagged(std::uint64_t slot, ByteView name) const {
-  return Joined("{", BigEndian(TagNumbersBySlot()[first_slot_ + slot]), "}", name);
+  return WithHashTag(TagNumbersBySlot()[first_slot_ + slot], name);
 }
 
 PositionRange HomeLayout::Between(std::uint64_t from, std::uint64_t to) const {
