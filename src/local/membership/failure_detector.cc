@@ -224,8 +224,14 @@ void FailureDetector::OnGossip(Moment now, NodeId from, const LiveGossip& gossip
     Tell(from, false);
     Spread();
   }
-  const bool is_accused = peers_.at(from).entry.state != PeerState::kAlive;
-  if (gossip.wants_answer || is_accused) AnswerTo(from, gossip);
+  if (gossip.wants_answer) return AnswerTo(from, gossip);
+  // An accused peer is answered unasked, so that it can refute. Two shards of a node that is cut
+  // off accuse each other and never refute, so without a limit each answer would get another.
+  Peer& peer = peers_.at(from);
+  const bool is_due = peer.answered_unasked_at <= now.monotonic - options_.beat;
+  if (peer.entry.state == PeerState::kAlive || !is_due) return;
+  peer.answered_unasked_at = now.monotonic;
+  AnswerTo(from, gossip);
 }
 
 // True when it was said of us, and had to be refuted.

@@ -119,6 +119,7 @@ class FailureDetector final : public Part {
     Instant suspected_at;
     std::set<NodeId> accusers;
     int unanswered = 0;  // It was told gossip so often since its own last message.
+    Instant answered_unasked_at = Instant::min();
   };
 
   void DescribePeer(const PeerView& peer, api::Report& report) const;

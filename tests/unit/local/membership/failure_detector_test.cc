@@ -248,6 +248,17 @@ TEST_F(FailureDetectorTest, AnswersWithWhatTheOtherDoesNotKnow) {
   EXPECT_TRUE(ToldOf(output, 2).empty());
 }
 
+TEST_F(FailureDetectorTest, APeerThatStaysDownByItsOwnWordIsAnsweredUnaskedOnceABeat) {
+  const auto answers = [&](bool wants_answer) {
+    return SentOf<LiveGossip>(Tell(2, {EntryOf(2, 1, PeerState::kDown)}, wants_answer)).size();
+  };
+  EXPECT_EQ(answers(false), 1U);
+  EXPECT_EQ(answers(false), 0U);
+  EXPECT_EQ(answers(true), 1U);
+  RunUntil(2000);
+  EXPECT_EQ(answers(false), 1U);
+}
+
 TEST_F(FailureDetectorTest, StrangersAreIgnored) {
   Tell(2, {EntryOf(9, 1, PeerState::kDown)});
   Tell(9, {EntryOf(2, 1, PeerState::kDown)});
