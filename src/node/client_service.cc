@@ -483,7 +483,9 @@ void ClientService::Retry(Moment now, Waiting& waiting, Forwarder::Ended& ended)
   Renumber(waiting);
   waiting.may_have_acted = true;
   waiting.terms.attempt = ended.retry;
-  if (ResolveAgain(waiting, std::move(ended.command))) Forward(now, waiting, {});
+  waiting.may_move_on = true;
+  if (ResolveAgain(waiting, std::move(ended.command)))
+    Forward(now, waiting, {.pauses = ended.pauses});
 }
 
 void ClientService::EndForwarded(Moment now) {

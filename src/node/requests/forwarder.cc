@@ -20,6 +20,7 @@ constexpr Duration kMarginLeast = std::chrono::milliseconds(40);
 constexpr Duration kMarginMost = std::chrono::milliseconds(100);
 // What was refused for its view waits so long for the newer one, at most.
 constexpr Duration kOtherViewAgain = std::chrono::milliseconds(10);
+constexpr Duration kBetweenRetries = std::chrono::milliseconds(20);
 // The receipts of further commands are left to expire.
 constexpr std::size_t kWaitingAcksMax = 16384;
 constexpr Duration kBetweenProbes = std::chrono::milliseconds(50);
@@ -78,6 +79,7 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest&& request, Durati
   const bool is_own = !started.route && !route.skips_self && request.list->IsPrimary(Self());
   started.is_once = api::IsOnce(started.command) || (is_own && started.writes());
   started.share = started.is_once || started.route ? timeout : timeout / tries;
+  if (route.pauses) return EndTryAt(now.monotonic + kBetweenRetries, id, started);
   if (sequencer == Self()) Try(now, requests_.find(id));
 }
 
@@ -261,9 +263,12 @@ bool Forwarder::EndForRetry(RequestMap::iterator at) {
     Refuse(at, api::Status::kUnavailable, "the key's sequencer has not answered", true);
     return true;
   }
-  retry.is_retry = at->second.may_have_acted = true;
+  // A failure that comes at once must not be asked for again and again without a pause.
+  const bool pauses = std::exchange(retry.is_retry, true);
+  at->second.may_have_acted = true;
   End(at, std::nullopt);
   ended_.back().retry = retry;
+  ended_.back().pauses = pauses;
   return true;
 }
 
@@ -366,8 +371,7 @@ bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& ans
   // Another replica would only take the partition over to say the same.
   if (!decoded || api::HomeRedirectIn(*decoded)) return false;
   Request& request = at->second;
-  // An answer that comes at once must not be asked for again and again.
-  if (decoded->maybe) return !request.may_have_acted && EndForRetry(at);
+  if (decoded->maybe) return EndForRetry(at);
   request.at = {};  // it has done nothing
   request.bound_to.reset();
   if (!FollowRing(at)) return true;

@@ -20,6 +20,7 @@
 //
 // Sequencers keep receipts of forwarded writes (local/ordered/receipts.h). So the
 // node that a client has asked tries such a write again, under a new id, if it may have been done.
+// It goes on with that until the write's time is over.
 //
 // From format 5 on, the steps that are gathered for one sequencer make their first try as a group,
 // with one message, one timer and one answer. On any surprise the group is dissolved, and each step
@@ -53,6 +54,7 @@ struct Route {
   NodeId sender{};          // that has forwarded it here; nobody if it is of a client
   bool skips_self = false;  // This node cannot run it.
   std::optional<local::Attempt> attempt{};  // A first try from here has none yet.
+  bool pauses = false;                      // Its last try has failed, and was a retry itself.
 };
 
 class Forwarder {
@@ -64,6 +66,7 @@ class Forwarder {
     bool may_have_acted = false;            // a primary that did not answer may have done it
     std::optional<local::Attempt> retry{};  // If this is set, it is to be started again with it.
     local::NeededDots needs{};              // These have come with the answer.
+    bool pauses = false;                    // This is for the route of the retry.
   };
   // Returns what this replica can tell a sequencer of a hash slot.
   using Reporter = std::function<std::optional<local::ReplicaReport>(

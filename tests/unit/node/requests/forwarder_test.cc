@@ -306,5 +306,29 @@ TEST_F(ForwarderTest, NobodyIsToldToRepeatAWriteThatMayBeDone) {
             "perhaps done: no replica of the key answered; the write may surface later");
 }
 
+// A primary says so if it has passed the write on to another one, which has died.
+TEST_F(ForwarderTest, AWriteWithAReceiptIsTriedUntilItsOutcomeIsKnown) {
+  for (const std::uint32_t node : {2U, 3U, 4U}) forwarder.Heard(At(1s), {node});
+  Start(api::Transact{TheirKey()});
+  Duration now = 1s;
+  for (int retry = 0; retry < 3; ++retry) {
+    const api::ClientAnswer unknown{.status = api::Status::kUnavailable, .maybe = true};
+    forwarder.OnForwarded(At(now), Sends(At(now)).at(0).first, {5, api::EncodeAnswer(unknown)});
+    Forwarder::Ended ended = forwarder.TakeEnded().at(0);
+    ASSERT_TRUE(ended.retry && !ended.answer) << retry;
+    EXPECT_EQ(ended.pauses, retry != 0);
+    KeyRequest request{std::move(ended.command)};
+    ASSERT_FALSE(Resolve(ring, signer, request));
+    forwarder.Start(At(now), 5, std::move(request), 4s,
+                    {.attempt = ended.retry, .pauses = ended.pauses});
+    if (!ended.pauses) continue;
+    EXPECT_TRUE(Sends(At(now)).empty());
+    now += 30ms;
+    forwarder.Tick(At(now));
+  }
+  Answer(At(now), Sends(At(now)).at(0).first, api::Status::kOk);
+  EXPECT_EQ(Ended().value().status, api::Status::kOk);
+}
+
 }  // namespace
 }  // namespace meridian::node
