@@ -60,27 +60,30 @@ Bytes LostHomes::KeyOfHolding(const topology::Placement& home) const {
          std::to_string(ring_.self().number);
 }
 
-bool LostHomes::IsOnRecord(const topology::Placement& home) const {
-  return gossip_->held_homes().records().contains(KeyOfHolding(home));
+Bytes LostHomes::KeyOfRegion() const {
+  return std::to_string(ring_.self().region.value);
 }
 
-bool LostHomes::IsRegionOnRecord() const {
-  const std::string region = '/' + std::to_string(ring_.self().region.value) + '/';
-  return std::ranges::any_of(gossip_->held_homes().records(), [&](const auto& record) {
-    return record.first.find(region) != Bytes::npos;
-  });
+bool LostHomes::IsOnRecord(const Bytes& key) const {
+  return gossip_->held_homes().records().contains(key);
 }
 
 // The record waits for the disk, or a crash could leave a new node that takes itself for wiped.
 void LostHomes::Announce() {
   if (announced_view_ == ring_.view() || stored_.is_blank || !ring_.IsKnown()) return;
   const topology::Topology& topology = ring_.topology();
-  const bool is_on = topology.regions.size() > 1 && ring_.Supports(Capability::kClosingLostHomes);
-  for (const topology::Placement& home : topology.placements) {
-    if (!is_on || !Holds(home) || IsOnRecord(home)) continue;
+  std::vector<Bytes> keys;
+  if (topology.regions.size() > 1 && ring_.Supports(Capability::kClosingLostHomes)) {
+    keys.push_back(KeyOfRegion());
+    for (const topology::Placement& home : topology.placements) {
+      if (Holds(home)) keys.push_back(KeyOfHolding(home));
+    }
+  }
+  for (const Bytes& key : keys) {
+    if (IsOnRecord(key)) continue;
     if (!loaded_by_) loaded_by_ = turn_.Barrier();
     if (turn_.durable() < *loaded_by_) return;
-    gossip_->Publish(local::AdminSet::kHeldHomes, KeyOfHolding(home), {});
+    gossip_->Publish(local::AdminSet::kHeldHomes, key, {});
   }
   announced_view_ = ring_.view();
 }
@@ -94,11 +97,12 @@ bool LostHomes::IsLost(const topology::Placement& home, const IsEmpty& is_empty)
 }
 
 void LostHomes::Settle(Format format, const IsEmpty& is_empty) {
-  if (has_earlier_write_ && !record_.has_predecessor && IsRegionOnRecord()) OnEarlierLife();
+  if (has_earlier_write_ && !record_.has_predecessor && IsOnRecord(KeyOfRegion())) OnEarlierLife();
   if (!record_.is_blank || !Supports(format, Capability::kClosingLostHomes)) return;
   if (!ring_.IsKnown()) return;
   for (const topology::Placement& home : ring_.topology().placements) {
-    const bool had_life = Holds(home) && (record_.has_predecessor || IsOnRecord(home));
+    const bool had_life =
+        Holds(home) && (record_.has_predecessor || IsOnRecord(KeyOfHolding(home)));
     if (!had_life || !IsLost(home, is_empty)) continue;
     bool is_news = false;
     for (const topology::Namespace& space : ring_.topology().namespaces) {

@@ -7,8 +7,8 @@
 //
 // They stay closed until they get rows from a standby or a restore (standbys/awaited_databases.h).
 //
-// A replica of a home that has loaded tells all regions so, and their nodes store it
-// (local/admin/admin_gossip.h). A disk that has yet to load cannot be the one that said it.
+// A node that has loaded tells all regions that its region has, and which homes it holds. Their
+// nodes store that (local/admin/admin_gossip.h). A disk that has yet to load cannot have said it.
 
 #pragma once
 
@@ -42,7 +42,7 @@ class LostHomes {
   // started does not count, for a region that has never loaded has never served.
   void OnEarlierLife();
   // Somebody holds a merged write that this disk has not made. A region takes those before it has
-  // loaded, so this counts only if one of its nodes is on record for some home.
+  // loaded, so this counts only if it is on record as having loaded.
   void OnEarlierWrite() { has_earlier_write_ = true; }
   void Take(NodeId peer, const local::LoadingDetails& details);
   void AddTo(local::LoadingDetails& details) const;
@@ -58,7 +58,7 @@ class LostHomes {
   void Settle(Format format, const IsEmpty& is_empty);
   void EndLoading() { record_.is_blank = false; }
   void Store();
-  // Publishes which homes this node holds. Call this at the end of each turn, after Store.
+  // Publishes the records of this node. Call this at the end of each turn, after Store.
   void Announce();
 
   const std::vector<NamespaceId>& databases() const { return record_.databases; }
@@ -81,8 +81,8 @@ class LostHomes {
   bool Add(NamespaceId database);
   bool Holds(const topology::Placement& home) const;
   Bytes KeyOfHolding(const topology::Placement& home) const;
-  bool IsOnRecord(const topology::Placement& home) const;
-  bool IsRegionOnRecord() const;
+  Bytes KeyOfRegion() const;
+  bool IsOnRecord(const Bytes& key) const;
   bool IsLost(const topology::Placement& home, const IsEmpty& is_empty) const;
 
   const topology::Ring& ring_;

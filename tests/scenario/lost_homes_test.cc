@@ -4,6 +4,8 @@
 
 #include "api/home_backup.h"
 #include "base/hash.h"
+#include "local/messages/admin_messages.h"
+#include "local/messages/upgrade_messages.h"
 #include "support/standby_schedule.h"
 
 namespace meridian::sim {
@@ -116,6 +118,32 @@ TEST(LostHomesTest, WithoutTheirRecordItWouldBeginEmpty) {
   LostHome h(options);
   LoseHomeThatWroteNothingElse(h);
   EXPECT_EQ(h.Say(h.In(2), {"INCR", "invoice"}), "1");
+}
+
+// The records of a home's replicas name a placement, a region and a node.
+Bytes WithoutRecordsOfReplicas(const Message& message) {
+  const auto is_of_replica = [](const auto& one) { return one.first.find('/') != Bytes::npos; };
+  if (auto notice = UnpackIf<local::FormatNotice>(message.body)) {
+    std::erase_if(notice->records.held_homes, is_of_replica);
+    return local::Pack(*notice);
+  }
+  auto sent = UnpackIf<local::AdminRecords>(message.body);
+  if (!sent) return message.body;
+  std::erase_if(sent->records, is_of_replica);
+  return local::Pack(*sent);
+}
+
+TEST(LostHomesTest, MergedWritesCloseAHomeWhoseOwnRecordsHaveNotLeftItsRegion) {
+  LostHome h(NewSystemWithHome());
+  for (std::uint16_t region = 1; region <= 3; ++region) h.Kill(region);
+  h.s.cluster().network().SetRewrite(WithoutRecordsOfReplicas);
+  for (std::uint16_t region = 1; region <= 3; ++region) h.Revive(region, true);
+  h.s.RunFor(std::chrono::seconds(10));
+  h.WriteBothKinds();
+  h.Kill(1);
+  h.Revive(1, true);
+  h.s.RunFor(std::chrono::seconds(10));
+  h.ExpectClosed();
 }
 
 // The system begins once more, and then loads until node 1 of region 3 is up too.
