@@ -19,6 +19,12 @@ std::pair<Bytes, Bytes> SweptRange(const crdt::RowKey& key) {
   return {StorageKey(key) + '\0', StorageKey(key) + '\xff'};
 }
 
+// A move would have to copy what a sweep writes, and would hold its clients meanwhile.
+bool IsHeldForMove(const topology::Ring& ring, const crdt::RowKey& key) {
+  const DatabaseRouting* const routing = ring.routing().Of(key.space);
+  return routing != nullptr && routing->is_held && routing->IsMoving(key.key);
+}
+
 }  // namespace
 
 TypeSweeper::TypeSweeper(Turn& turn, Replica& replica, Coordinator& coordinator, Lines& lines,
@@ -210,7 +216,10 @@ void TypeSweeper::Tick(Moment now) {
   for (std::size_t budget = options_.rows_at_once; budget > 1 && !ready_.empty();) {
     Task task = std::move(ready_.front());
     ready_.pop_front();
-    if (IsInMemory(task.key, task.from, --budget)) {
+    --budget;
+    if (IsHeldForMove(replica_.ring(), task.key)) {
+      ready_.push_back(std::move(task));
+    } else if (IsInMemory(task.key, task.from, budget)) {
       Step(now, std::move(task), budget);
     } else {
       cold.push_front(std::move(task));
