@@ -13,17 +13,16 @@ constexpr Duration kAnswersHeldAtMost = std::chrono::milliseconds(250);
 
 std::uint64_t StepGroups::Begin(RequestTag tag, std::shared_ptr<api::Exchange> whole) {
   const std::size_t parts = whole->steps.size();
-  of_clients_.emplace_hint(of_clients_.end(), ++last_number_,
-                           OfClient{tag, std::move(whole), parts});
+  of_clients_.Add(++last_number_, OfClient{tag, std::move(whole), parts});
   return last_number_;
 }
 
 void StepGroups::EndPart(std::uint64_t group, BatchId after) {
-  OfClient& own = of_clients_.at(group);
+  OfClient& own = of_clients_.At(group);
   own.after = std::max(own.after, after);
   if (--own.awaited != 0) return;
   turn_.Reply({own.tag, {}, own.after, std::move(own.whole)});
-  of_clients_.erase(group);
+  of_clients_.Erase(group);
 }
 
 std::uint64_t StepGroups::Open(Instant now, ProcessId peer, const local::ForwardGroup& steps,

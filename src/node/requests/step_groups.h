@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "api/exchange.h"
+#include "base/id_table.h"
 #include "base/timer_queue.h"
 #include "base/turn.h"
 #include "local/messages/forward_messages.h"
@@ -61,7 +62,7 @@ class StepGroups {
 
   Turn& turn_;
   std::uint64_t last_number_ = 0;
-  std::map<std::uint64_t, OfClient> of_clients_;
+  IdTable<OfClient> of_clients_;
   PeerMap of_peers_;
   std::vector<std::uint64_t> due_;  // These are late, and have answers to send in this turn.
   TimerQueue timers_;

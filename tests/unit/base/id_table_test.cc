@@ -29,5 +29,16 @@ TEST(IdTableTest, ARecordIsDestroyedAtOnceAlthoughItsMemoryIsKept) {
   EXPECT_EQ(table.At(2), nullptr);
 }
 
+TEST(IdTableTest, IdsThatShareTheirLowestBitsAreKeptApart) {
+  IdTable<std::uint64_t> table;
+  for (std::uint64_t i = 0; i < 40; ++i) table.Add(i << 32, i);
+  for (std::uint64_t i = 0; i < 40; i += 2) table.Erase(i << 32);
+  for (std::uint64_t i = 0; i < 40; ++i) {
+    const std::uint64_t* const found = table.Find(i << 32);
+    EXPECT_TRUE(i % 2 == 0 ? found == nullptr : found != nullptr && *found == i) << i;
+    EXPECT_EQ(table.AnyOf([i](std::uint64_t record) { return record == i; }), i % 2 == 1);
+  }
+}
+
 }  // namespace
 }  // namespace meridian
