@@ -22,6 +22,13 @@ const crdt::Row& LocalRows::Look(const Bytes& storage_key) {
   return scratch_ = {};
 }
 
+std::shared_ptr<const crdt::Row> LocalRows::Share(const Bytes& storage_key) {
+  if (written_.contains(storage_key)) return nullptr;
+  std::shared_ptr<const crdt::Row> row = replica_.ShareCached(storage_key);
+  if (row) ++rows_touched_;
+  return row;
+}
+
 bool LocalRows::ReadCached(ByteView value_key, const std::vector<Bytes>& elements,
                            std::map<Bytes, crdt::Row>& rows) const {
   std::map<Bytes, crdt::Row> found;

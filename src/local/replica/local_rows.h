@@ -9,6 +9,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -26,6 +27,8 @@ class LocalRows {
   crdt::Row FindAt(const Bytes& storage_key) { return Look(storage_key); }
   // The same without a copy. The result is valid until anything else is read or written.
   const crdt::Row& Look(const Bytes& storage_key);
+  // The same, but the result lasts. It is null unless the row is cached, and not written.
+  std::shared_ptr<const crdt::Row> Share(const Bytes& storage_key);
   // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
   Bytes Read(OrderRange range, std::map<Bytes, crdt::Row>& rows);
   // `before` is what Find returns.

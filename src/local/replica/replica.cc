@@ -69,6 +69,10 @@ const crdt::Row* Replica::Look(const Bytes& storage_key, crdt::Row& scratch) {
   return &scratch;
 }
 
+bool Replica::IsToHold(crdt::PartitionKey key) const {
+  return log_.Holds(key) || ring_.IsWritten(key, {ring_.self().number});
+}
+
 void Replica::RehearseRead(const crdt::RowKey& key) {
   crdt::Row scratch;
   Look(crdt::StorageKey(key), scratch);

@@ -91,6 +91,9 @@ class Replica {
   const std::vector<Bytes>* ElementsIn(ByteView from, ByteView to) const;
   // Returns what Look would, or null if that would have to read the store.
   const crdt::Row* LookInCache(ByteView storage_key) const { return cache_.Find(storage_key); }
+  std::shared_ptr<const crdt::Row> ShareCached(ByteView storage_key) const {
+    return cache_.Share(storage_key);
+  }
   // Keeps a row that a scan has just found, as Look would.
   void Cache(ByteView storage_key, const crdt::Row& row) {
     if (!turn_.HasMissed()) cache_.Store(storage_key, row);
@@ -116,10 +119,7 @@ class Replica {
 
   // Whether this node is to have the partition and has not all of it (rule 9): it is being filled,
   // or what was here of it is being erased, after which it begins anew. Then it answers no reads.
-  bool Lacks(crdt::PartitionKey key) const {
-    if (log_.HoldsAllOf(key)) return false;
-    return log_.Holds(key) || ring_.IsWritten(key, {ring_.self().number});
-  }
+  bool Lacks(crdt::PartitionKey key) const { return !log_.HoldsAllOf(key) && IsToHold(key); }
 
   // Joins the row with the stored one, marks its dots as seen and logs them. False when this node
   // does not hold the row's partition, or its copy cannot be read until the audit has put it right.
@@ -204,6 +204,8 @@ class Replica {
   const ReplicaCounters& counters() const { return counters_; }
 
  private:
+  // Few commands get this far.
+  [[gnu::noinline]] bool IsToHold(crdt::PartitionKey key) const;
   void TellOfChange(const Bytes& storage_key) const {
     if (on_change_) on_change_(storage_key);
     if (on_change_in_move_) on_change_in_move_(storage_key);

@@ -57,11 +57,11 @@ std::size_t RowCache::PlaceOf(std::uint64_t hash) const {
   return (hash & UINT32_MAX) * sets_.size() >> 32;
 }
 
-RowCache::Cached* RowCache::Lookup(ByteView storage_key) const {
+const RowCache::Slot& RowCache::SlotWith(ByteView storage_key) const {
   const std::uint64_t hash = HashOfStorageKey(storage_key);
   const Set& set = sets_[PlaceOf(hash)];
   const std::size_t way = set.WayOf(hash, storage_key);
-  return way == kWays ? nullptr : set.slots[way].get();
+  return way == kWays ? no_slot_ : set.slots[way];
 }
 
 const crdt::Row* RowCache::Find(ByteView storage_key) const {
@@ -69,6 +69,13 @@ const crdt::Row* RowCache::Find(ByteView storage_key) const {
   if (cached == nullptr) return large_.storage_key == storage_key ? &large_.row : nullptr;
   cached->was_found = true;
   return &cached->row;
+}
+
+std::shared_ptr<const crdt::Row> RowCache::Share(ByteView storage_key) const {
+  const Slot& slot = SlotWith(storage_key);
+  if (!slot) return nullptr;
+  slot->was_found = true;
+  return {slot, &slot->row};
 }
 
 void RowCache::FollowElement(ByteView storage_key, bool exists) {
@@ -92,7 +99,7 @@ void RowCache::FollowElement(ByteView storage_key, bool exists) {
 
 void RowCache::Recount(Cached& cached) {
   std::size_t bytes = sizeof(Cached) + cached.storage_key.capacity() + HeapBytesOf(cached.row) +
-                      (4 + cached.row.versions.size()) * kBytesOfAnAllocation +
+                      (5 + cached.row.versions.size()) * kBytesOfAnAllocation +
                       cached.elements.capacity() * sizeof(Bytes);
   for (const Bytes& element : cached.elements) bytes += element.size() + kBytesOfAnAllocation;
   bytes_ += bytes;
@@ -119,15 +126,18 @@ void RowCache::Store(ByteView storage_key, crdt::Row row) {
     return;
   }
   if (large_.storage_key == storage_key) large_ = {};
-  if (way == kWays) {
-    way = set.WayToReplace(replaced_++);
+  const bool is_new = way == kWays;
+  if (is_new) way = set.WayToReplace(replaced_++);
+  Slot& slot = set.slots[way];
+  if (slot.use_count() != 1)
+    slot = slot ? std::make_shared<Cached>(*slot) : std::make_shared<Cached>();
+  Cached& cached = *slot;
+  if (is_new) {
     set.hashes[way] = hash;
-    if (!set.slots[way]) set.slots[way] = std::make_unique<Cached>();
-    set.slots[way]->storage_key = storage_key;
-    set.slots[way]->knows_elements = false;
-    set.slots[way]->elements = std::vector<Bytes>();
+    cached.storage_key = storage_key;
+    cached.knows_elements = false;
+    cached.elements = std::vector<Bytes>();
   }
-  Cached& cached = *set.slots[way];
   cached.row = std::move(row);
   Recount(cached);
 }

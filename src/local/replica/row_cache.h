@@ -31,6 +31,8 @@ class RowCache {
   // Returns null if the row is not here. An absent row may be cached too, as an empty one. The
   // result is valid until the next Store.
   const crdt::Row* Find(ByteView storage_key) const;
+  // The same for a row that is not large, but the result stays as it is for as long as it is kept.
+  std::shared_ptr<const crdt::Row> Share(ByteView storage_key) const;
   void Store(ByteView storage_key, crdt::Row row);
   // Call this for a row that is written and not stored here.
   void Forget(ByteView storage_key);
@@ -56,7 +58,7 @@ class RowCache {
     bool knows_elements = false;
     std::vector<Bytes> elements{};
   };
-  using Slot = std::unique_ptr<Cached>;
+  using Slot = std::shared_ptr<Cached>;
   struct Set {
     std::array<std::uint64_t, kWays> hashes{};  // Most are compared in vain, and need no row.
     std::array<Slot, kWays> slots;
@@ -67,13 +69,16 @@ class RowCache {
   };
 
   std::size_t PlaceOf(std::uint64_t hash) const;
-  Cached* Lookup(ByteView storage_key) const;
+  // Returns an empty slot if the row is not here.
+  const Slot& SlotWith(ByteView storage_key) const;
+  Cached* Lookup(ByteView storage_key) const { return SlotWith(storage_key).get(); }
   void FollowElement(ByteView storage_key, bool exists);
   // Call this after the entry has changed.
   void Recount(Cached& cached);
   void Evict(Slot& slot);
   void MakeRoom(const Cached* kept);
 
+  Slot no_slot_;
   std::vector<Set> sets_;
   std::size_t bytes_max_;
   std::size_t bytes_ = 0;

@@ -64,6 +64,20 @@ bool TransactionRows::CountVisit(const crdt::Row& row) {
   return !run_.usage.IsOverworked();
 }
 
+bool TransactionRows::ShareValue() {
+  if (run_.may_write) return false;
+  shared_value_ = run_.copy.Share(value_key_);
+  if (!shared_value_) return false;
+  if (shared_value_->context.empty() && shared_value_->versions.empty()) return true;
+  value_ = shared_value_.get();
+  CountRead({}, *value_);
+  return true;
+}
+
+void TransactionRows::CopySharedValue() {
+  if (value_ != nullptr) value_ = &rows_.try_emplace(Bytes(), *value_).first->second;
+}
+
 void TransactionRows::LoadRow(ByteView element) {
   const crdt::Row& row =
       element.empty() ? run_.copy.Look(value_key_) : run_.copy.Look(StorageKeyOf(element));
@@ -99,7 +113,7 @@ bool TransactionRows::Load(ByteView from, ByteView to) {
   const std::size_t bytes_before = run_.usage.bytes_read;
   const bool is_beyond = run_.usage.HasReadItsBytes();
   if (from.empty()) {
-    LoadRow(from);
+    if (!ShareValue()) LoadRow(from);
     knows_value_ = true;
   } else if (known_first_.empty()) {
     known_first_ = LoadRange(crdt::kFirstElement, crdt::kEndOfElements, kFirstElements);
@@ -119,6 +133,7 @@ void TransactionRows::Scan(ByteView from, ByteView to, RowVisit visit) {
   ++run_.usage.lookups;
   if (run_.usage.IsOverworked()) return;
   const auto visit_before = [&](ByteView end) {
+    if (from.empty()) CopySharedValue();
     for (auto at = rows_.lower_bound(from); at != rows_.end() && at->first < end; ++at) {
       if (!CountVisit(at->second) || !visit(at->first, at->second)) return false;
     }
@@ -150,6 +165,7 @@ void TransactionRows::ScanLive(const types::ElementRange& range, const types::Ro
 }
 
 void TransactionRows::ScanKnown(ByteView from, ByteView to, RowVisit visit) {
+  if (from.empty()) CopySharedValue();
   for (auto at = rows_.lower_bound(from); at != rows_.end() && at->first < to; ++at) {
     ++run_.usage.work;
     if (run_.usage.IsOverworked() || !visit(at->first, at->second)) return;
@@ -168,13 +184,17 @@ bool TransactionRows::HasAny(ByteView from, ByteView to) {
 const crdt::Row& TransactionRows::Find(ByteView element) {
   static const crdt::Row kNoRow;
   ++run_.usage.lookups;
-  auto at = rows_.find(element);
-  while (at == rows_.end()) {
+  const auto known = [&]() -> const crdt::Row* {
+    if (element.empty() && value_ != nullptr) return value_;
+    const auto at = rows_.find(element);
+    return at == rows_.end() ? nullptr : &at->second;
+  };
+  const crdt::Row* row = known();
+  for (; row == nullptr; row = known()) {
     if (KnownUntil(element) > element || run_.usage.IsOverworked()) return kNoRow;
     if (!Load(element, Bytes(element) + '\0')) return kNoRow;
-    at = rows_.find(element);
   }
-  return CountVisit(at->second) ? at->second : kNoRow;
+  return CountVisit(*row) ? *row : kNoRow;
 }
 
 const types::KeyView& TransactionRows::ViewOf(crdt::Kind kind) {
@@ -187,6 +207,7 @@ const types::KeyView& TransactionRows::ViewOf(crdt::Kind kind) {
 
 void TransactionRows::Write(ByteView element, crdt::Version version) {
   Find(element);
+  CopySharedValue();
   TransactionUsage& usage = run_.usage;
   auto at = rows_.find(element);
   if (at == rows_.end()) at = rows_.try_emplace(Bytes(element)).first;

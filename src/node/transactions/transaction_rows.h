@@ -89,6 +89,9 @@ class TransactionRows {
   bool Load(ByteView from, ByteView to);
   void LoadRow(ByteView element);
   Bytes LoadRange(ByteView from, ByteView to, std::size_t rows_max);
+  // Returns false if the row of the value has to be loaded as any other.
+  bool ShareValue();
+  void CopySharedValue();
   void CountRead(ByteView element, const crdt::Row& row);
   // Returns false if the run is overworked.
   bool CountVisit(const crdt::Row& row);
@@ -98,6 +101,9 @@ class TransactionRows {
   const Token token_;
   const Bytes value_key_;  // All its storage keys begin so. It is empty if the key is refused.
   RowMap rows_;
+  // A run that only reads shares the row of the value with the cache, unless it is in `rows_` too.
+  std::shared_ptr<const crdt::Row> shared_value_;
+  const crdt::Row* value_ = nullptr;  // This is one of those two, if the row was shared.
   // This has the earlier versions of each row that was written. Its keys point into `rows_`.
   std::map<ByteView, crdt::Row> before_;
   bool knows_value_ = false;

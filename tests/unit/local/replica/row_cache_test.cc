@@ -108,5 +108,18 @@ TEST(RowCacheTest, ARowDoesNotInheritWhatWasKnownOfTheOneInItsPlace) {
   }
 }
 
+TEST(RowCacheTest, ASharedRowOutlastsItsChangeAndItsEviction) {
+  RowCache cache(0);
+  EXPECT_EQ(cache.Share(CachedKey(0)), nullptr);
+  cache.Store(CachedKey(0), CachedRow(1, 100));
+  const auto changed = cache.Share(CachedKey(0));
+  cache.Store(CachedKey(0), CachedRow(2, 100));
+  const auto evicted = cache.Share(CachedKey(0));
+  for (std::uint64_t i = 1; i < 100; ++i) cache.Store(CachedKey(i), CachedRow(3, 100));
+  ASSERT_EQ(cache.Find(CachedKey(0)), nullptr);
+  EXPECT_TRUE(*changed == CachedRow(1, 100));
+  EXPECT_TRUE(*evicted == CachedRow(2, 100));
+}
+
 }  // namespace
 }  // namespace meridian::local
