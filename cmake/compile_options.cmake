@@ -26,8 +26,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release"
    AND MERIDIAN_OPTIMIZE AND NOT MERIDIAN_SANITIZE)
   set(MERIDIAN_LTO_COMPILE -flto=auto -ffat-lto-objects)
   # A command passes hundreds of small functions, which -O2 alone stops inlining in a program this large.
-  set(MERIDIAN_INLINING --param=inline-unit-growth=100 --param=max-inline-insns-single=200
-                        --param=max-inline-insns-auto=40)
+  set(MERIDIAN_INLINING --param=inline-unit-growth=150 --param=max-inline-insns-single=200
+                        --param=max-inline-insns-auto=80)
   # The string instructions of x86 are slow to start, and most of what is cleared or copied is small.
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     list(APPEND MERIDIAN_LTO_COMPILE -mstringop-strategy=libcall)

@@ -68,8 +68,14 @@ bool Numbered<T>::DecodeInto(Result<Command>& into, std::uint8_t number, ByteVie
 
 void Transact::Carry(std::shared_ptr<const Program> whole, std::size_t place_of_unit) {
   commands = std::move(whole);
-  unit = home_use == HomeUse::kNone ? &commands->units.at(place_of_unit) : nullptr;
-  commands_bytes = unit != nullptr ? SizeOfSlotProgram(space, *unit) : SizeOf(*commands);
+  if (home_use == HomeUse::kNone) return CarryOtherUnit(place_of_unit);
+  unit = nullptr;
+  commands_bytes = SizeOf(*commands);
+}
+
+void Transact::CarryOtherUnit(std::size_t place_of_unit) {
+  unit = &commands->units.at(place_of_unit);
+  commands_bytes = SizeOfSlotProgram(space, *unit);
 }
 
 Bytes Transact::EncodeCommands() const {

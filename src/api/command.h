@@ -36,6 +36,7 @@ namespace meridian::api {
 enum class Level : std::uint8_t { kLocalQuorum, kOne, kAll, kEachQuorum, kGlobalQuorum };
 
 inline constexpr std::string_view kNewSession = "new";
+inline constexpr std::string_view kDefaultSpace = "default";
 
 // How many replicas have to take part in a read or a write, and for how long it may try.
 struct RequestOptions {
@@ -79,7 +80,7 @@ struct RequestOptions {
 // else about a member of its set, a field of its map or its counter: MemberElement("milk"),
 // FieldElement("name"), CounterElement() of crdt/element.h.
 struct OnKey {
-  std::string space = "default";  // the namespace
+  std::string space{kDefaultSpace};  // the namespace
   Bytes key;
   RequestOptions options;
   Bytes element;
@@ -272,9 +273,12 @@ struct Transact : OnKey {
   // Its units neither pop nor block, so other connections' units may share their request.
   bool is_shareable = false;
   HomeTicket ticket{};
+  std::optional<std::uint16_t> slot{};  // Its maker may know that of `key`. This is not encoded.
 
   // Requires that `space` and `home_use` are set.
   void Carry(std::shared_ptr<const Program> whole, std::size_t place_of_unit = 0);
+  // Requires that it carries a unit of the same program.
+  void CarryOtherUnit(std::size_t place_of_unit);
   std::size_t ProgramBytes() const { return commands ? commands_bytes : program.size(); }
   Bytes EncodeCommands() const;  // Requires `commands`.
 

@@ -28,9 +28,10 @@ std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
                                             const topology::Namespace& space, Access access);
 
 // The answer in a region that does not hold the namespace. Its values name the regions that do.
-ClientAnswer NotHeldHere(const topology::Ring& ring, const topology::Namespace& space);
+[[gnu::cold]] ClientAnswer NotHeldHere(const topology::Ring& ring,
+                                       const topology::Namespace& space);
 // The refusal of a plain HTTP or native request for a namespace of a home.
-ClientAnswer OnlyForRedis(const std::string& space);
+[[gnu::cold]] ClientAnswer OnlyForRedis(const std::string& space);
 
 Access AccessOf(const KeyCommand& command);
 

@@ -255,6 +255,15 @@ bool GoesDown(const KeyCommand& command) {
       command);
 }
 
+// Only the namespace, the level and whether it writes can be objected to in such a step.
+const Transact* PlainStepIn(const KeyCommand& command) {
+  const auto* const step = WriteIn<Transact>(command);
+  const bool is_plain = step != nullptr && step->ticket.empty() && step->element.empty() &&
+                        step->options.replicas == 0 && step->more_keys.empty() &&
+                        step->key.size() <= kLargestKeyBytes;
+  return is_plain ? step : nullptr;
+}
+
 }  // namespace
 
 ClientAnswer Refused(Status status, std::string message) {
@@ -381,6 +390,21 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   }
   const bool reads_everywhere = on.options.level == Level::kEachQuorum && !AccessOf(command).writes;
   return reads_everywhere ? AwayObjection(topology, *space) : std::nullopt;
+}
+
+void AcceptedStep::Remember(const KeyCommand& command, const topology::Namespace& space) {
+  const Transact* const step = PlainStepIn(command);
+  if (step == nullptr) return;
+  space_ = &space;
+  level_ = step->options.level;
+  writes_ = step->writes;
+}
+
+const topology::Namespace* AcceptedStep::SpaceOfLike(const KeyCommand& command) const {
+  const Transact* const step = space_ == nullptr ? nullptr : PlainStepIn(command);
+  const bool is_like = step != nullptr && step->options.level == level_ &&
+                       step->writes == writes_ && step->space == space_->name;
+  return is_like ? space_ : nullptr;
 }
 
 // A transaction reads the sum back, so the size of an amount does not matter there. An increment of

@@ -12,7 +12,8 @@
 
 namespace meridian::api {
 
-ClientAnswer Refused(Status status, std::string message);
+// The compiler moves what leads to a refusal out of the way of the requests that are served.
+[[gnu::cold]] ClientAnswer Refused(Status status, std::string message);
 
 // Returns the limits of a node with this memory budget.
 CommandLimits LimitsIn(const topology::Ring& ring, std::uint64_t budget_bytes);
@@ -44,6 +45,21 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
 // The same for a command within a transaction, which may do more with counters and scores.
 std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
                                                    const KeyCommand& command);
+
+// The steps of a batch differ in little but their keys, so Objection judges only the first of them.
+// Keep this no longer than the ring stays as it is.
+class AcceptedStep {
+ public:
+  // Requires a command to which nothing is objected, and its namespace.
+  void Remember(const KeyCommand& command, const topology::Namespace& space);
+  // Returns the command's namespace if nothing can be objected to it either, and else null.
+  const topology::Namespace* SpaceOfLike(const KeyCommand& command) const;
+
+ private:
+  const topology::Namespace* space_ = nullptr;
+  Level level_ = Level::kLocalQuorum;
+  bool writes_ = false;
+};
 
 // R or W: the number given, or what the level means for N primaries.
 std::size_t ReplicasAsked(const RequestOptions& options, std::size_t primaries);

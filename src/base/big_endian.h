@@ -3,9 +3,11 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 
 #include "base/bytes.h"
 #include "base/check.h"
@@ -15,9 +17,9 @@ namespace meridian {
 // Requires room for the number, and returns where that ends.
 template <std::unsigned_integral Number>
 char* WriteBigEndian(char* out, Number number) {
-#pragma GCC unroll 8
-  for (std::size_t i = 0; i < sizeof(Number); ++i)
-    out[sizeof(Number) - 1 - i] = static_cast<char>(static_cast<std::uint64_t>(number) >> (8 * i));
+  std::uint64_t bytes = std::uint64_t{number} << (64 - 8 * sizeof(Number));
+  if constexpr (std::endian::native == std::endian::little) bytes = __builtin_bswap64(bytes);
+  std::memcpy(out, &bytes, sizeof(Number));
   return out + sizeof(Number);
 }
 

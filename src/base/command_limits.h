@@ -56,7 +56,7 @@ struct CommandLimits {
   std::size_t peer_queue_bytes() const { return Between(8, 64) << 20; }
 
   // Returns `why`, marked as by OverLimit, and with what would raise the limits that grow.
-  std::string Exceeded(std::string why) const;
+  [[gnu::cold]] std::string Exceeded(std::string why) const;
 
   std::size_t key_bytes = 1024;
   std::size_t value_bytes = std::size_t{1} << 20;
@@ -73,7 +73,7 @@ inline constexpr CommandLimits kLargestLimits{kLargestKeyBytes, kLargestValueByt
 
 // Libraries hide errors. So each refusal at a limit has a mark, by which its client's node counts
 // and logs it, wherever it was made. A text that has the mark stays as it is.
-std::string OverLimit(std::string why, std::string_view remedy = {});
+[[gnu::cold]] std::string OverLimit(std::string why, std::string_view remedy = {});
 bool IsOverLimit(std::string_view error);
 
 // These return the refusal of a key or a value that is larger than the topology allows.

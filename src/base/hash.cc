@@ -10,8 +10,11 @@
 namespace meridian {
 
 Token TokenOf(NamespaceId space, ByteView key) {
-  const std::uint64_t slot = SlotOf(key);
-  return {slot << (64 - kSlotBits) | HashOf(key, space.value) >> kSlotBits};
+  return TokenOf(space, key, SlotOf(key));
+}
+
+Token TokenOf(NamespaceId space, ByteView key, std::uint16_t slot) {
+  return {std::uint64_t{slot} << (64 - kSlotBits) | HashOf(key, space.value) >> kSlotBits};
 }
 
 PartitionId PartitionOf(Token token, unsigned partition_bits) {

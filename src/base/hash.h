@@ -11,6 +11,8 @@
 namespace meridian {
 
 Token TokenOf(NamespaceId space, ByteView key);
+// The same for a caller that knows the key's slot.
+Token TokenOf(NamespaceId space, ByteView key, std::uint16_t slot);
 
 // The partition of a token: its top `partition_bits` bits. Requires partition_bits in 0..14.
 PartitionId PartitionOf(Token token, unsigned partition_bits);

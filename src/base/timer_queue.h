@@ -18,10 +18,15 @@ namespace meridian {
 
 class TimerQueue {
  public:
+  TimerQueue() = default;
+  TimerQueue(const TimerQueue&) = delete;
+  TimerQueue& operator=(const TimerQueue&) = delete;
+
   void Arm(Instant due, std::uint64_t id) {
-    const Instant rounded = RoundUp(due);
-    const auto last = due_.empty() ? due_.end() : std::prev(due_.end());
-    (last != due_.end() && last->first == rounded ? last->second : due_[rounded]).push_back(id);
+    // The operations of one turn mostly have the same deadline.
+    if (last_ids_ == nullptr || due != last_due_) last_ids_ = &due_[RoundUp(due)];
+    last_due_ = due;
+    last_ids_->push_back(id);
   }
 
   // When DueBy is next worth calling; kNever when nothing is armed.
@@ -34,6 +39,7 @@ class TimerQueue {
     for (; !due_.empty() && due_.begin()->first <= now; due_.erase(due_.begin())) {
       const std::vector<std::uint64_t>& next = due_.begin()->second;
       ids.insert(ids.end(), next.begin(), next.end());
+      last_ids_ = nullptr;
     }
     return ids;
   }
@@ -46,6 +52,8 @@ class TimerQueue {
   }
 
   std::map<Instant, std::vector<std::uint64_t>> due_;
+  Instant last_due_{};
+  std::vector<std::uint64_t>* last_ids_ = nullptr;
 };
 
 }  // namespace meridian

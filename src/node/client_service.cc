@@ -133,10 +133,11 @@ void ClientService::ServeSteps(Moment now, RequestTag tag,
                                const std::shared_ptr<api::Exchange>& whole) {
   const std::uint64_t group = groups_.Begin(tag, whole);
   forwarder_.BeginGathering();
+  api::AcceptedStep accepted;
   for (const api::Step& step : whole->steps) {
     const std::uint64_t id = tickets_.Next();
     Waiting& waiting = requests_.Add(id, id, GroupPart{group, &step}, *step.command);
-    if (!RejectIfLate(now, waiting)) Admit(now, waiting, std::nullopt);
+    if (!RejectIfLate(now, waiting)) Admit(now, waiting, std::nullopt, &accepted);
   }
   forwarder_.EndGathering(now, tickets_);
   EndForwarded(now);
@@ -258,13 +259,15 @@ std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin
   return loading_.ObjectionTo(command);
 }
 
-void ClientService::Admit(Moment now, Waiting& waiting, std::optional<Duration> left) {
+void ClientService::Admit(Moment now, Waiting& waiting, std::optional<Duration> left,
+                          api::AcceptedStep* accepted) {
   KeyRequest& request = waiting.request;
   if (const auto refusal = ObjectionTo(waiting.origin, request.command))
     return Reject(waiting, *refusal);
   if (!ring_.Supports(Capability::kCommutingUpdates))
     api::OnKeyOf(request.command).options.keeps_halves_apart = false;
-  if (const auto refusal = Resolve(ring_, signer_, request)) return Reject(waiting, *refusal);
+  if (const auto refusal = Resolve(ring_, signer_, request, accepted))
+    return Reject(waiting, *refusal);
   if (api::HasHomeTicket(request.command)) return Assign(now, waiting, left);
   if (!left) {
     const auto refusal =
@@ -308,7 +311,7 @@ void ClientService::Assign(Moment now, Waiting& waiting, std::optional<Duration>
   }
   const bool runs = may_run || (left && !is_anothers);
   waiting.may_move_on = runs && is_sequenced && !left;
-  if (runs) {
+  if (runs && !request.options().session.empty()) {
     if (const auto refusal = OpenSessionOf(now, waiting)) return Reject(waiting, *refusal);
   }
   const Duration timeout = std::min(TimeoutOf(request.command), left.value_or(Duration::max()));
@@ -353,10 +356,10 @@ void ClientService::Run(Moment now, Waiting& waiting) {
   if (RowRequests::Suits(request.command)) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
     RunHandedOn(now);
+  } else if (IsOrdered(request.command) && waiting.lacks.empty()) {
+    RunOrdered(now, waiting);
   } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
     RunPaged(now, waiting);
-  } else if (waiting.lacks.empty()) {
-    RunOrdered(now, waiting);
   } else {
     Finish(id, NotYet(now, waiting));
   }

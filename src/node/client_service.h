@@ -194,9 +194,10 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> WhyNotServing() const;
   // Each request that is opened has to be admitted, or rejected.
   Waiting& Open(const Origin& origin, api::KeyCommand&& command);
-  void Reject(const Waiting& waiting, const api::ClientAnswer& refusal);
-  // `left` is of a request that was forwarded here.
-  void Admit(Moment now, Waiting& waiting, std::optional<Duration> left);
+  [[gnu::cold]] void Reject(const Waiting& waiting, const api::ClientAnswer& refusal);
+  // `left` is of a request that was forwarded here. The steps of a batch share `accepted`.
+  void Admit(Moment now, Waiting& waiting, std::optional<Duration> left,
+             api::AcceptedStep* accepted = nullptr);
   // Rejects a request of a client or a peer that has switched to another node by now.
   bool RejectIfLate(Moment now, Waiting& waiting);
   void Assign(Moment now, Waiting& waiting, std::optional<Duration> left);
@@ -209,7 +210,8 @@ class ClientService final : public local::Part {
   // Returns false after it has refused a request for another incarnation.
   bool IsAddressee(ProcessId from, std::uint64_t id, std::uint64_t incarnation);
   void TakeAcks(Moment now, ProcessId from, const std::vector<local::ReceiptAck>& acks);
-  void AdmitForwarded(Moment now, Peer origin, local::ForwardGroup::Step step, Duration left);
+  void AdmitForwarded(Moment now, Peer origin, local::ForwardGroup::Step&& step, Duration left,
+                      api::AcceptedStep* accepted = nullptr);
 
   // These are in client_service_nearest.cc.
   // Returns false if the request has to take the usual way.

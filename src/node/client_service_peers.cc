@@ -38,16 +38,18 @@ void ClientService::OnForward(Moment now, ProcessId from, local::ForwardGroup gr
   if (!IsAddressee(from, group.id, group.incarnation)) return;
   TakeAcks(now, from, group.acks);
   const std::uint64_t number = groups_.Open(now.monotonic, from, group, left);
+  api::AcceptedStep accepted;
   for (local::ForwardGroup::Step& step : group.steps) {
     const Peer origin{from, step.id, number};
     const Duration later = std::chrono::milliseconds(step.later_ms);
-    AdmitForwarded(now, origin, std::move(step), left + std::min(later, Duration::max() - left));
+    AdmitForwarded(now, origin, std::move(step), left + std::min(later, Duration::max() - left),
+                   &accepted);
   }
   groups_.Close(number);
 }
 
-void ClientService::AdmitForwarded(Moment now, Peer origin, local::ForwardGroup::Step step,
-                                   Duration left) {
+void ClientService::AdmitForwarded(Moment now, Peer origin, local::ForwardGroup::Step&& step,
+                                   Duration left, api::AcceptedStep* accepted) {
   Result<api::Command> command = api::DecodeCommand(step.request);
   auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
   // What was met before is being done: a copy of it that comes late is ignored.
@@ -65,7 +67,7 @@ void ClientService::AdmitForwarded(Moment now, Peer origin, local::ForwardGroup:
   forwarded_here_.Insert(origin.process, origin.id);
   waiting.terms = {std::move(step.report), ring_.view(), step.attempt};
   waiting.needs = std::move(step.needs);
-  Admit(now, waiting, left);
+  Admit(now, waiting, left, accepted);
 }
 
 void ClientService::RefuseForward(ProcessId from, const local::Forward& forward) {

@@ -34,6 +34,11 @@ api::Transact& Call::AddStep() {
                                     std::in_place_type<api::Transact>));
 }
 
+api::Transact& Call::AddStep(const api::Transact& model) {
+  return *StepIn(asked.emplace_back(std::in_place_type<api::KeyCommand>,
+                                    std::in_place_type<api::WriteCommand>, model));
+}
+
 void Call::Resume() {
   may_have_written |= answers_may_have_written;
   const auto failure = std::ranges::find_if(answers, api::HasFailed, &api::ClientAnswer::status);

@@ -55,6 +55,8 @@ struct Call {
   }
   // Adds an empty step to what is asked. It is made in its place, and stays there.
   api::Transact& AddStep();
+  // The same with a copy of this one.
+  api::Transact& AddStep(const api::Transact& model);
   // For commands that choose by chance.
   Random Dice() const {
     return Random((number << 40) ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
@@ -62,9 +64,9 @@ struct Call {
   // Goes on with `answers`, or ends with the first failure among them.
   void Resume();
   // Ends it with this error, whatever it has replied so far.
-  void Fail(ByteView error);
+  [[gnu::cold]] void Fail(ByteView error);
   // Ends it with the error for this failure, which says whether anything may have been written.
-  void FailWith(api::ClientAnswer failure);
+  [[gnu::cold]] void FailWith(api::ClientAnswer failure);
   // Notes whether a failure that the client is told of is the server's fault.
   void NoteFailure(api::Status status) { has_server_error |= api::HttpStatusOf(status) >= 500; }
   // Moves its words, and those of its first followers, into a program. They have to be taken back
@@ -103,6 +105,7 @@ struct Call {
   std::vector<Call*> followers;  // Later calls of its pipeline share its step.
   std::size_t follower_bytes = 0;
   std::optional<std::uint16_t> shared_slot;     // Calls of this slot may follow it.
+  std::vector<std::uint16_t> key_slots;         // Keys of several slots have these, or it is empty.
   bool goes_alone = false;                      // Its followers are run after it instead.
   std::shared_ptr<api::Program> borrower;       // It has their words.
   std::shared_ptr<api::Program> spare_program;  // This has one unit without commands.

@@ -11,7 +11,7 @@ struct SpareCalls {
 namespace {
 
 constexpr std::size_t kSpareCallsMax = 256;
-constexpr std::size_t kKeptWordsMax = 8;
+constexpr std::size_t kKeptWordsMax = 16;
 
 std::vector<std::unique_ptr<Call>>& SpareCallsOf(const Surroundings& around) {
   if (!around.spare_calls) around.spare_calls = std::make_shared<SpareCalls>();
@@ -28,6 +28,7 @@ std::vector<Item> EmptiedIfSmall(std::vector<Item>& items, std::size_t capacity_
 void Renew(Call& call) {
   auto words = EmptiedIfSmall(call.words, kKeptWordsMax);
   auto lanes = EmptiedIfSmall(call.lanes, kKeptWordsMax);
+  auto key_slots = EmptiedIfSmall(call.key_slots, kKeptWordsMax);
   auto asked = EmptiedIfSmall(call.asked, 1);
   auto answers = EmptiedIfSmall(call.answers, 1);
   auto pending = EmptiedIfSmall(call.pending, 1);
@@ -36,6 +37,7 @@ void Renew(Call& call) {
   std::uninitialized_default_construct_n(&call, 1);
   call.words.swap(words);
   call.lanes.swap(lanes);
+  call.key_slots.swap(key_slots);
   call.asked.swap(asked);
   call.answers.swap(answers);
   call.pending.swap(pending);

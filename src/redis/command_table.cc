@@ -1,6 +1,7 @@
 #include "redis/command_table.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include "redis/command_marks.h"
@@ -210,15 +211,29 @@ constexpr std::size_t kBucketsOfNames = 1024;
 
 // Upper and lower case differ only in one bit, which this hash ignores.
 std::size_t BucketOfName(ByteView name) {
-  std::size_t hash = 0;
-  for (const char letter : name) hash = hash * 31 + (static_cast<unsigned char>(letter) | 0x20U);
-  return hash % kBucketsOfNames;
+  if (name.empty()) return 0;
+  const auto at = [&](std::size_t i) { return static_cast<unsigned char>(name[i]) | 0x20U; };
+  const std::size_t last = name.size() - 1;
+  return (((last * 31 + at(0)) * 31 + at(last / 2)) * 31 + at(last)) % kBucketsOfNames;
+}
+
+[[gnu::cold]] std::vector<std::vector<const RedisCommand*>> CommandsByBucket() {
+  std::vector<std::vector<const RedisCommand*>> buckets(kBucketsOfNames);
+  for (const RedisCommand& command : AllCommands())
+    buckets[BucketOfName(command.name)].push_back(&command);
+  return buckets;
 }
 
 // The names of the table are in lower case.
 bool IsNameOf(const RedisCommand& command, ByteView name) {
+  static constexpr std::array<char, 256> kLower = [] {
+    std::array<char, 256> lower{};
+    for (unsigned byte = 0; byte < lower.size(); ++byte)
+      lower[byte] = static_cast<char>(byte >= 'A' && byte <= 'Z' ? byte | 0x20U : byte);
+    return lower;
+  }();
   return std::ranges::equal(name, command.name, [](char given, char own) {
-    return given == own || (own >= 'a' && own <= 'z' && given == own - 'a' + 'A');
+    return kLower[static_cast<unsigned char>(given)] == own;
   });
 }
 
@@ -260,12 +275,7 @@ const std::vector<RedisCommand>& AllCommands() {
 
 // Each key of a request leads here several times, so this neither copies the name nor walks a tree.
 const RedisCommand* FindCommand(ByteView name) {
-  static const auto kBuckets = [] {
-    std::vector<std::vector<const RedisCommand*>> buckets(kBucketsOfNames);
-    for (const RedisCommand& command : AllCommands())
-      buckets[BucketOfName(command.name)].push_back(&command);
-    return buckets;
-  }();
+  static const auto kBuckets = CommandsByBucket();
   for (const RedisCommand* const command : kBuckets[BucketOfName(name)]) {
     if (IsNameOf(*command, name)) return command;
   }

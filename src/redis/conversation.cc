@@ -43,21 +43,28 @@ Use UseOf(const Call& call) {
 
 // A lane is a slot, all of a linearizable namespace, or all databases of a home. Two namespaces
 // whose names hash alike would only wait for each other.
-Lane LaneOfSlot(const Database& database, std::uint16_t slot) {
-  if (database.is_home) return database.placement;
-  return HashOf(database.space) << kSlotBits | (database.is_linearizable ? 0U : slot);
+Lane FirstLaneOf(const Database& database) {
+  return database.is_home ? database.placement : HashOf(database.space) << kSlotBits;
+}
+
+Lane LaneOfSlot(const Database& database, Lane first, std::uint16_t slot) {
+  return first | (database.is_home || database.is_linearizable ? 0U : slot);
 }
 
 void NoteLanes(Call& call) {
   std::vector<Lane>& lanes = call.lanes;
+  const Lane first = FirstLaneOf(call.database);
   if (call.database.is_home && !call.command->Has(kPublishes) && !call.spans_namespaces)
-    return lanes.push_back(LaneOfSlot(call.database, 0));
+    return lanes.push_back(first);
   if (call.shared_slot && !call.queued)
-    return lanes.push_back(LaneOfSlot(call.database, *call.shared_slot));
+    return lanes.push_back(LaneOfSlot(call.database, first, *call.shared_slot));
+  const bool is_split = !call.queued && !call.spans_namespaces && call.command->Has(kSplitsBySlot);
   const auto add = [&](ByteView key) {
-    const Database& database =
-        call.spans_namespaces ? call.division->parts[call.division->PlaceOf(key)] : call.database;
-    lanes.push_back(LaneOfSlot(database, SlotOf(key)));
+    const std::uint16_t slot = SlotOf(key);
+    if (is_split) call.key_slots.push_back(slot);
+    if (!call.spans_namespaces) return lanes.push_back(LaneOfSlot(call.database, first, slot));
+    const Database& part = call.division->parts[call.division->PlaceOf(key)];
+    lanes.push_back(LaneOfSlot(part, FirstLaneOf(part), slot));
   };
   if (call.queued) {
     std::ranges::for_each(call.queued->Keys(), add);
@@ -359,7 +366,8 @@ bool Conversation::Gather(Call& call) {
 }
 
 bool Conversation::TakeLanes(Call& call) {
-  if (!call.database.is_home && !call.spans_namespaces) call.shared_slot = SharedSlotOf(call);
+  if (!call.database.is_home && !call.spans_namespaces && call.key_slots.empty())
+    call.shared_slot = SharedSlotOf(call);
   const auto leads_slot = [&](const Call* leader) {
     return call.shared_slot && leader->shared_slot == call.shared_slot &&
            leader->database.space == call.database.space;

@@ -88,6 +88,7 @@ void Conversation::RouteAgain(Moment now, Call& call) {
   call.now = now;
   call.reply = Reply(call.reply.resp());
   call.shared_slot.reset();
+  call.key_slots.clear();
   call.takes_failures = call.may_have_written = false;
   call.least_room = 0;
   std::string why = Route(call, DatabaseOf(call));

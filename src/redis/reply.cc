@@ -122,7 +122,7 @@ std::size_t Reply::size() const {
 
 std::size_t Reply::CountNullValues() const {
   const auto is_null = [](ByteView value) {
-    return value.starts_with('_') || value.starts_with("$-");
+    return value.size() > 1 && (value[0] == '_' || (value[0] == '$' && value[1] == '-'));
   };
   auto nulls = static_cast<std::size_t>(std::ranges::count_if(rest_, is_null));
   for (std::size_t at = bytes_.find('\n') + 1; at != 0 && at < bytes_.size();) {
@@ -141,7 +141,10 @@ Bytes Reply::Take() {
 }
 
 void Reply::MoveTo(ReplyQueue& queue) {
+  const std::size_t rest_bytes = size() - bytes_.size();
   queue.Push(std::move(bytes_));
+  if (rest_bytes == 0) return rest_.clear();
+  queue.Expect(rest_bytes);
   for (Bytes& reply : std::exchange(rest_, {})) queue.Push(std::move(reply));
 }
 

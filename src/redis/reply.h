@@ -27,9 +27,9 @@ class Reply {
   void Simple(ByteView word);
   void Ok() { Simple("OK"); }
   // Its first word tells clients what to do: "ERR", "WRONGTYPE". Line ends become blanks.
-  void Error(ByteView text);
+  [[gnu::cold]] void Error(ByteView text);
   // The same, in the place of whatever was replied so far.
-  void Fail(ByteView text);
+  [[gnu::cold]] void Fail(ByteView text);
   void Integer(std::int64_t number);
   void Count(std::uint64_t number) { Integer(static_cast<std::int64_t>(number)); }
   void Flag(bool is_true) { Integer(is_true ? 1 : 0); }

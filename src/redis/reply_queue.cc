@@ -14,6 +14,11 @@ void ReplyQueue::Push(Bytes bytes) {
   }
 }
 
+void ReplyQueue::Expect(std::size_t bytes) {
+  if (!pieces_.empty() && pieces_.back().size() + bytes <= kPieceBytes)
+    pieces_.back().reserve(pieces_.back().size() + bytes);
+}
+
 Bytes ReplyQueue::Take(std::size_t bytes_max) {
   if (pieces_.empty()) return {};
   Bytes taken = std::move(pieces_.front());

@@ -16,6 +16,8 @@ class ReplyQueue {
   static constexpr std::size_t kPieceBytes = std::size_t{256} << 10;
 
   void Push(Bytes bytes);
+  // So many bytes are about to be pushed in pieces.
+  void Expect(std::size_t bytes);
   // Returns the first piece, with as many more as fit into `bytes_max`.
   Bytes Take(std::size_t bytes_max);
   std::size_t size() const { return size_; }

@@ -9,7 +9,7 @@
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kUsualWords = 8;
+constexpr std::size_t kUsualWords = 16;
 constexpr std::ptrdiff_t kUsualDigitsMax = 9;
 constexpr std::size_t kLineMax = 16 * 1024;
 constexpr std::int64_t kStrangersWords = 10;

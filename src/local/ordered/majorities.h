@@ -47,7 +47,7 @@ class Majorities {
   bool CanBeMet(const MayAgree& may_agree) const {
     return !groups_.empty() && std::ranges::all_of(groups_, [&](const std::vector<NodeId>& group) {
       const auto silent = static_cast<std::size_t>(std::ranges::count_if(group, [&](NodeId node) {
-        return std::ranges::binary_search(waiting_, node) && !may_agree(node);
+        return !may_agree(node) && std::ranges::binary_search(waiting_, node);
       }));
       return group.size() - silent > group.size() / 2;
     });

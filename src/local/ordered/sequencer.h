@@ -68,7 +68,7 @@ struct SequencerContext {
   // Requires an order that has an outcome, and has not ended.
   void End(std::uint64_t id);
   // Ends the order, unless it has ended. The failure says whether it may have been written.
-  void Fail(std::uint64_t id, BatchStatus status);
+  [[gnu::cold]] void Fail(std::uint64_t id, BatchStatus status);
 };
 
 class BatchRun;

@@ -177,10 +177,7 @@ bool PartitionLog::LoadTail(crdt::PartitionKey key, State& state) {
   }
 }
 
-const PartitionLog::State* PartitionLog::Find(crdt::PartitionKey key) const {
-  // That is its place at a node that holds all partitions of the first placement.
-  const std::size_t likely = key.partition.value;
-  if (likely < keys_.size() && keys_[likely] == key) return &states_[likely];
+const PartitionLog::State* PartitionLog::Search(crdt::PartitionKey key) const {
   const auto at = std::ranges::lower_bound(keys_, key);
   if (at == keys_.end() || *at != key) return nullptr;
   return &states_[static_cast<std::size_t>(at - keys_.begin())];

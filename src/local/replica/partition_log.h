@@ -247,7 +247,12 @@ class PartitionLog {
     Overwritten overwritten;
   };
   struct Logged;
-  const State* Find(crdt::PartitionKey key) const;
+  const State* Find(crdt::PartitionKey key) const {
+    // That is its place at a node that holds all partitions of the first placement.
+    const std::size_t likely = key.partition.value;
+    return likely < keys_.size() && keys_[likely] == key ? &states_[likely] : Search(key);
+  }
+  [[gnu::noinline]] const State* Search(crdt::PartitionKey key) const;
   const State& At(crdt::PartitionKey key) const;
   State& At(crdt::PartitionKey key) { return const_cast<State&>(std::as_const(*this).At(key)); }
   void LoadOne(crdt::PartitionKey key, State& state);

@@ -1,7 +1,6 @@
 #include "node/requests/key_request.h"
 
 #include "api/global_quorum.h"
-#include "api/request_rules.h"
 #include "api/room_refusal.h"
 #include "base/hash.h"
 #include "base/overloaded.h"
@@ -21,15 +20,23 @@ crdt::PartitionKey PartitionFor(const topology::Ring& ring, const topology::Name
 }  // namespace
 
 std::optional<api::ClientAnswer> Resolve(const topology::Ring& ring, const Signer& signer,
-                                         KeyRequest& request) {
-  if (auto objection = api::Objection(ring, request.command)) return objection;
+                                         KeyRequest& request, api::AcceptedStep* accepted) {
   api::OnKey& on = api::OnKeyOf(request.command);
-  const topology::Namespace* space = ring.topology().FindNamespace(on.space);
+  const topology::Namespace* space =
+      accepted == nullptr ? nullptr : accepted->SpaceOfLike(request.command);
+  if (space == nullptr) {
+    if (auto objection = api::Objection(ring, request.command)) return objection;
+    space = ring.topology().FindNamespace(on.space);
+    if (accepted != nullptr) accepted->Remember(request.command, *space);
+  }
+  request.judged_in = ring.view();
   request.row.placement = space->placement;
   request.row.space = space->id;
   request.row.key = std::move(on.key);
-  request.row.element = std::move(on.element);
-  request.token = request.row.token();
+  if (!on.element.empty()) request.row.element = std::move(on.element);
+  const auto* const step = api::WriteIn<api::Transact>(request.command);
+  request.token = step != nullptr && step->slot ? TokenOf(space->id, request.row.key, *step->slot)
+                                                : request.row.token();
   request.partition = PartitionFor(ring, *space, request.token);
   request.list = ring.ListOf(request.partition);
   // Only primaries have votes, so nobody stands in for them.
@@ -84,7 +91,8 @@ local::Shortage ShortageFor(const KeyRequest& request, local::Shortage own,
 
 std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, local::Shortage shortage,
                                                const api::KeyCommand& command) {
-  if (shortage.room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
+  if (shortage.room == DiskRoom::kPlenty || shortage.room <= LeastRoomFor(command))
+    return std::nullopt;
   return api::RoomRefusal(ring.topology().NameOf(ring.Process(shortage.node)), shortage.room);
 }
 

@@ -9,6 +9,7 @@
 
 #include "api/answer.h"
 #include "api/command.h"
+#include "api/request_rules.h"
 #include "base/disk_room.h"
 #include "base/ports.h"
 #include "crdt/context_token.h"
@@ -29,16 +30,19 @@ struct KeyRequest {
   std::optional<crdt::SeenVector> needs{};
   // A get that goes on to read increments has found this row, which other regions may have told.
   std::optional<crdt::Row> found{};
-  Token token{};               // This is that of `row`.
-  local::Shortage shortage{};  // It is known once this node runs the request.
+  Token token{};                // This is that of `row`.
+  std::uint64_t judged_in = 0;  // Nothing is objected to it in this view.
+  local::Shortage shortage{};   // It is known once this node runs the request.
 
   local::OrderPlace place() const { return {row.placement, row.space, token}; }
   const api::RequestOptions& options() const { return api::OnKeyOf(command).options; }
 };
 
-// Fills in a request that has only its command, or returns why that cannot be served.
+// Fills in a request that has only its command, or returns why that cannot be served. The
+// requests of a batch share `accepted`.
 std::optional<api::ClientAnswer> Resolve(const topology::Ring& ring, const Signer& signer,
-                                         KeyRequest& request);
+                                         KeyRequest& request,
+                                         api::AcceptedStep* accepted = nullptr);
 
 // Returns the command as it was before it was resolved.
 api::KeyCommand CommandOf(KeyRequest&& request);

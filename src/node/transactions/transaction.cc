@@ -198,6 +198,7 @@ local::RangeDecision RunStep(Moment now, const KeyRequest& request, const RingNo
   TransactionRun run = RunAt(now, request.place(), rows, options.memory_bytes);
   run.shortage = request.shortage;
   run.first_key = {request.row.key, request.token};
+  run.may_read_first_key = request.judged_in == run.ring.view();
   run.may_write = step.writes;
   run.has_waited = has_waited;
   TransactionSlot slot(run);

@@ -38,6 +38,9 @@ bool TransactionRun::Allows(const api::KeyCommand& request) {
 }
 
 bool TransactionRun::AllowsReading(ByteView key, Token token) {
+  const bool is_judged = may_read_first_key && first_key && first_key->second == token &&
+                         first_key->first.size() == key.size();
+  if (is_judged && !no_room) return !usage.IsTooLarge();
   if (local::SlotOfToken(token) != slot) return Passes(*this, OtherSlot());
   return Passes(*this, api::ReadObjection(ring, space, key));
 }

@@ -42,7 +42,7 @@ struct TransactionRun {
   std::uint64_t now_ms() const { return EpochMilliseconds(now); }
   bool IsSpoiled() const { return refusal || waits || usage.IsTooLarge(); }
   // Only the first refusal is kept.
-  void Refuse(api::ClientAnswer answer) {
+  [[gnu::cold]] void Refuse(api::ClientAnswer answer) {
     if (!refusal) refusal = std::move(answer);
   }
   // Judges an operation by the rules for the request that would do the same outside. Refuses it
@@ -68,6 +68,7 @@ struct TransactionRun {
   WallTime now;
   local::Shortage shortage{};
   std::optional<std::pair<ByteView, Token>> first_key{};  // Its request was routed by this.
+  bool may_read_first_key = false;  // The request was admitted in the present view.
   bool may_write = false;
   // A run that has waited takes the summary that it waited for, even if a member's own TTL has
   // passed since.

@@ -65,7 +65,7 @@ types::Extent TransactionWrites::ExtentForWrite(Kind kind) {
 
 void TransactionWrites::WriteElement(ByteView element, crdt::Version version) {
   tallies_.Write(element, std::move(version));
-  added_[static_cast<std::size_t>(crdt::KindOf(element))].push_back(rows_.LastingNameOf(element));
+  added_[crdt::KindOf(element)].push_back(rows_.LastingNameOf(element));
 }
 
 // A value's stamp is its era, so it must lie above the eras of the counter that it replaces.
@@ -289,7 +289,7 @@ void TransactionWrites::SetTimer(Kind kind, const types::HeaderEdit& edit) {
   const Bytes life = crdt::LifeElement(kind);
   tallies_.Write(life, rules.HeaderAfter(edit, StampFor(life, rules.FloorOf(edit.extent))));
   if (edit.deletes) return;
-  for (const ByteView element : std::exchange(added_[static_cast<std::size_t>(kind)], {})) {
+  for (const ByteView element : std::exchange(added_[kind], {})) {
     const crdt::Version& own = *rows_.OwnVersionOf(element);
     if (!own.value || own.lineage.deadline_ms == edit.deadline_ms) continue;
     crdt::Version timed = own;

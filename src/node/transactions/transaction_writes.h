@@ -6,7 +6,7 @@
 
 #pragma once
 
-#include <array>
+#include <map>
 #include <vector>
 
 #include "node/transactions/transaction_tallies.h"
@@ -70,7 +70,7 @@ class TransactionWrites {
   TransactionRows& rows_;
   TransactionTallies& tallies_;
   // These elements were added since their kind's TTL was last set.
-  std::array<std::vector<ByteView>, crdt::kKindCount> added_;
+  std::map<Kind, std::vector<ByteView>> added_;
 };
 
 }  // namespace meridian::node

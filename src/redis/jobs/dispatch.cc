@@ -67,9 +67,11 @@ void CountFallback(const Call& call, Fallback why) {
 }
 
 // A command that can fall back does not wait for a majority longer than any other request.
-void AddStep(Call& call, std::shared_ptr<Program> program, std::size_t place) {
+void AddStep(Call& call, std::shared_ptr<Program> program, std::size_t place,
+             std::optional<std::uint16_t> slot) {
   api::Transact& step = call.AddStep();
   FillStep(step, call, std::move(program), place);
+  step.slot = slot;
   if (WorksWithoutMajority(call)) step.options.timeout_ms = 0;
 }
 
@@ -151,19 +153,22 @@ void OnStep(Call& call, std::size_t followers) {
 void SendStep(Call& call) {
   const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
   call.takes_failures = true;
-  AddStep(call, call.LendWords(followers), 0);
+  AddStep(call, call.LendWords(followers), 0, call.shared_slot);
   call.then = [followers](Call& answered) { OnStep(answered, followers); };
 }
 
 // DEL, EXISTS, MGET and MSET treat each key by itself, so they can be split by slot.
 class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
  public:
-  explicit SplitCommand(const Call& call)
+  explicit SplitCommand(Call& call)
       : is_mget_(call.command->Has(kRepliesPerKey)),
         step_(static_cast<std::size_t>(call.command->key_step)) {
     keys_.reserve(call.words.size() / step_);
-    for (std::size_t i = 1; i < call.words.size(); i += step_)
-      keys_.push_back({SlotOf(call.words[i]), i});
+    for (std::size_t i = 1; i < call.words.size(); i += step_) {
+      const bool is_known = keys_.size() < call.key_slots.size();
+      keys_.push_back({is_known ? call.key_slots[keys_.size()] : SlotOf(call.words[i]), i});
+    }
+    call.key_slots.clear();
     std::ranges::sort(keys_, {}, [](const Key& key) { return std::pair(key.slot, key.place); });
     parts_.reserve(keys_.size());
     for (auto first = keys_.cbegin(); first != keys_.cend(); first += std::ssize(parts_.back())) {
@@ -186,7 +191,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
         }
         AppendKey(call, key.place, commands.back());
       }
-      AddStep(call, program, part);
+      AddStepOfPart(call, program, part);
     }
     call.takes_failures = true;
     call.then = [self = shared_from_this()](Call& done) { self->OnSteps(done); };
@@ -200,6 +205,17 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   using Part = std::span<const Key>;
 
   bool TakesValues() const { return step_ > 1; }
+
+  // Parts of one key each differ only in that key.
+  void AddStepOfPart(Call& call, const std::shared_ptr<Program>& program, std::size_t part) const {
+    const Key& key = parts_[part].front();
+    if (part == 0 || parts_[part].size() != 1 || parts_[part - 1].size() != 1)
+      return AddStep(call, program, part, key.slot);
+    api::Transact& step = call.AddStep(*StepIn(call.asked.back()));
+    step.key = call.words[key.place];
+    step.slot = key.slot;
+    step.CarryOtherUnit(part);
+  }
 
   void AppendKey(const Call& call, std::size_t place, std::vector<Bytes>& words) const {
     for (std::size_t i = 0; i < step_; ++i) words.push_back(call.words[place + i]);
@@ -317,7 +333,7 @@ void DispatchInNamespace(Call& call) {
   }
   // A PUBLISH that follows nothing need not go to the home.
   if (JoinsHomeStep(call) && !call.command->Has(kPublishes)) return RunAtHome(call);
-  if (call.shared_slot || SharedSlotOf(call)) return SendStep(call);
+  if (call.shared_slot || (call.key_slots.empty() && SharedSlotOf(call))) return SendStep(call);
   const Runner& run = call.command->run;
   if (run.start != nullptr) return run.start(call);
   if (!IsForSequencer(call) || IsMalformed(call)) {

@@ -59,8 +59,9 @@ void RaiseRank(std::uint8_t& rank, unsigned to) {
 }
 
 bool IsSketchText(ByteView text) {
-  return text.size() >= kSketchHeaderBytes && text.starts_with(kSketchMark) &&
-         (text[4] == kSparse || (text[4] == kDense && text.size() == kDenseBytes));
+  return text.size() >= kSketchHeaderBytes &&
+         (text[4] == kSparse || (text[4] == kDense && text.size() == kDenseBytes)) &&
+         text.starts_with(kSketchMark);
 }
 
 // Requires a sketch's text. Returns false if its runs do not add up.

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/random.h"
 #include "support/three_regions.h"
 
 namespace meridian::api {
@@ -127,6 +128,33 @@ TEST_F(RequestRulesTest, LevelsMeanNumbersUnlessANumberIsGiven) {
   EXPECT_EQ(asked(Level::kEachQuorum, 0, 5), 3U);
   EXPECT_EQ(asked(Level::kAll, 0, 3), 3U);
   EXPECT_EQ(asked(Level::kLocalQuorum, 1, 3), 1U);
+}
+
+Transact StepDrawnBy(Random& random) {
+  Transact step{{random.Below(4) == 0 ? "unknown" : "default", "key"}};
+  step.writes = random.Below(2) == 0;
+  step.options.level = static_cast<Level>(random.Below(5));
+  if (random.Below(8) == 0) step.key.resize(kLargestKeyBytes + 1);
+  if (random.Below(8) == 0) step.element = FieldElement("name");
+  if (random.Below(8) == 0) step.more_keys.resize(kPageMax + 1);
+  if (random.Below(8) == 0) step.options.replicas = 2;
+  if (random.Below(8) == 0) step.ticket.number = 1;
+  return step;
+}
+
+TEST_F(RequestRulesTest, AStepIsSparedItsJudgementOnlyIfNothingWouldBeObjected) {
+  Random random(1);
+  AcceptedStep accepted;
+  int spared = 0;
+  for (int i = 0; i < 2000; ++i) {
+    const KeyCommand step = StepDrawnBy(random);
+    const bool is_good = !Objection(ring, step);
+    const bool is_spared = accepted.SpaceOfLike(step) != nullptr;
+    ASSERT_TRUE(is_good || !is_spared) << i;
+    spared += is_spared ? 1 : 0;
+    if (is_good) accepted.Remember(step, *ring.topology().FindNamespace("default"));
+  }
+  EXPECT_GT(spared, 20);
 }
 
 }  // namespace
