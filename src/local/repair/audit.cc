@@ -74,7 +74,13 @@ std::vector<NodeId> Audit::PrimariesOf(crdt::PartitionKey key) const {
   return {list->nodes.begin(), list->nodes.begin() + list->primaries};
 }
 
+// An earlier round may have asked a peer that was down then, which must not fail this one.
 void Audit::Begin(Moment now, bool rebuild) {
+  dialogues_.clear();
+  listing_gate_ = {};
+  Listing open = std::exchange(listing_, {});
+  for (std::size_t i = 0; i < open.pages.size(); ++i)
+    Suspect(now.monotonic, std::move(open.pages[i]), open.times[i]);
   counted_.clear();
   in_round_ = true;
   round_covers_ttl_ = replica_.trees().CoversTtl();

@@ -88,6 +88,19 @@ TEST_F(AuditTest, ASilentPeerIsCountedAndNotWaitedFor) {
   EXPECT_EQ(ring.node(1).audit.Figures().peers_silent, 1U);
 }
 
+TEST_F(AuditTest, WhatAnEarlierRoundHasAskedOfAPeerThatWasDownIsAskedAgain) {
+  ring.Rot(2, Update(1).key, std::nullopt);
+  ring.Restart(2);
+  ring.silent = {3};
+  ring.node(1).audit.Begin(At(0), false);
+  ring.RunFor(1500);
+  ASSERT_EQ(ring.node(1).audit.Figures().leaves_open, 1U);
+  ring.silent.clear();
+  ring.Audit(1, false);
+  EXPECT_EQ(ring.node(1).audit.Figures().peers_silent, 0U);
+  EXPECT_EQ(ring.Mended(2, AuditCause::kMissingRow), 1U);
+}
+
 TEST_F(AuditTest, APartitionIsAuditedWithoutItsFirstPrimary) {
   const crdt::PartitionKey key = ring.node(1).local.PartitionOf(KeyOf("key7"));
   const std::uint32_t first = ring.node(1).local.ring.ListOf(key)->nodes.front().value;
