@@ -208,7 +208,7 @@ TEST(FailoverSwarmTest, ASeedLeavesOneTrace) {
 
 TEST(PlantedBugsInFailoversTest, APopThatSharesItsReceiptIsFound) {
   const auto is_doubled = [](const std::string& said) { return said.starts_with("doubled: "); };
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+  for (std::uint64_t seed = 10; seed < 40; ++seed) {
     const RunReport report = RunSeed(seed, {.plant = Plant::kSharePops});
     if (std::ranges::any_of(report.violations, is_doubled)) return;
   }

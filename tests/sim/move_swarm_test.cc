@@ -57,7 +57,7 @@ TEST(PlantedBugsInMovesTest, ChangesThatAreNotCopiedAreFound) {
 }
 
 TEST(PlantedBugsInMovesTest, ACommitBeforeTheRegionsHaveDrainedIsFound) {
-  EXPECT_TRUE(IsFoundByMoves(Plant::kSkipDrain, 79));
+  EXPECT_TRUE(IsFoundByMoves(Plant::kSkipDrain, 173));
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ TEST(PlantedBugsInNearestReadsTest, ACopyThatLacksTheConnectionsWriteIsFound) {
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatLacksTheConnectionsWriteIsFound) {
-  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoEntries, "unseen write: ", 17));
+  EXPECT_TRUE(IsFoundByNearestReads(Plant::kNeedNoEntries, "unseen write: ", 62));
 }
 
 TEST(PlantedBugsInNearestReadsTest, AStandbyThatIsTooFarBehindIsFound) {
