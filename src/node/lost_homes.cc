@@ -17,6 +17,7 @@ void LostHomes::Start(bool is_empty) {
   if (const auto stored = OrStop(turn_.Get(Column::kMeta, kLostHomesKey)))
     record_ = stored_ = OrStop(DecodeVersioned<Record>(kLostHomesVersion, *stored));
   record_.is_blank = record_.is_blank || is_empty;
+  has_begun_before_ = !record_.first.empty();
   Store();
 }
 
@@ -30,6 +31,17 @@ void LostHomes::Store() {
 
 void LostHomes::OnEarlierLife() {
   if (record_.is_blank && !std::exchange(record_.has_predecessor, true)) has_news_ = true;
+}
+
+void LostHomes::OnBegun(std::uint32_t incarnation) {
+  if (record_.is_blank && record_.first.empty()) record_.first = {incarnation};
+}
+
+// A crash loses a write that peers have synced sooner, which says nothing of an earlier disk.
+void LostHomes::OnEarlierWrite(std::uint32_t incarnation, std::uint32_t latest) {
+  const bool is_of_this_disk =
+      has_begun_before_ && incarnation >= record_.first.incarnation && incarnation <= latest;
+  has_earlier_write_ = has_earlier_write_ || !is_of_this_disk;
 }
 
 bool LostHomes::Add(NamespaceId database) {

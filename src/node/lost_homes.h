@@ -41,9 +41,12 @@ class LostHomes {
   // A gateway has seen this node loaded, or a peer that has loaded remembers it. That it had merely
   // started does not count, for a region that has never loaded has never served.
   void OnEarlierLife();
-  // Somebody holds a merged write that this disk has not made. A region takes those before it has
-  // loaded, so this counts only if it is on record as having loaded.
-  void OnEarlierWrite() { has_earlier_write_ = true; }
+  // Call this in the turn that stores the first incarnation of a start.
+  void OnBegun(std::uint32_t incarnation);
+  // Somebody holds a merged write of this incarnation, which this disk lacks. `latest` is the
+  // highest one that the disk has stored. A region takes such writes before it has loaded, so this
+  // counts only if it is on record as having loaded.
+  void OnEarlierWrite(std::uint32_t incarnation, std::uint32_t latest);
   void Take(NodeId peer, const local::LoadingDetails& details);
   void AddTo(local::LoadingDetails& details) const;
 
@@ -56,7 +59,10 @@ class LostHomes {
   bool HasWork() const { return record_.is_blank || record_ != stored_; }
   // Call this at the end of each turn while there is work. `format` is the system's.
   void Settle(Format format, const IsEmpty& is_empty);
-  void EndLoading() { record_.is_blank = false; }
+  void EndLoading() {
+    record_.is_blank = false;
+    record_.first = {};
+  }
   void Store();
   // Publishes the records of this node. Call this at the end of each turn, after Store.
   void Announce();
@@ -66,15 +72,27 @@ class LostHomes {
   bool TakeNews() { return std::exchange(has_news_, false); }
 
  private:
+  struct FirstStart {
+    std::uint32_t incarnation = 0;
+
+    friend bool operator==(const FirstStart&, const FirstStart&) = default;
+    bool empty() const { return incarnation == 0; }
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(incarnation);
+    }
+  };
   struct Record {
     bool is_blank = false;
     bool has_predecessor = false;  // The region had a life before the present disk.
     std::vector<NamespaceId> databases{};
+    FirstStart first{};  // This is kept only while the disk is blank.
 
     friend bool operator==(const Record&, const Record&) = default;
     template <class Archive>
     void serialize(Archive& archive) {
       archive(is_blank, has_predecessor, databases);
+      codec::Trailing(archive, first);
     }
   };
 
@@ -94,6 +112,7 @@ class LostHomes {
   std::set<NodeId> with_disks_;
   std::optional<BatchId> loaded_by_;  // With this batch, the disk says that it has loaded.
   std::optional<std::uint64_t> announced_view_;
+  bool has_begun_before_ = false;  // An earlier start has stored `first`.
   bool has_earlier_write_ = false;
   bool has_news_ = false;
 };

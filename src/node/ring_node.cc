@@ -115,7 +115,10 @@ void RingNode::BeginWhenJudged(Moment now) {
 
 void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
   if (!loading_.OnAnswer(now, from, answer)) return;
-  if (answer.details.incarnation != 0 && !has_disk_shared_) loading_.lost_homes().OnEarlierWrite();
+  if (answer.details.incarnation != 0 && !has_disk_shared_) {
+    loading_.lost_homes().OnEarlierWrite(answer.details.incarnation,
+                                         replica_.minter().incarnations().latest());
+  }
   if (begun_) {
     disk_check_.OnUsed(answer.details.incarnation, may_have_shared_);
   } else if (loading_.IsInDoubt()) {
@@ -175,6 +178,7 @@ void RingNode::Begin(Moment now) {
       std::max({disk_check_.known_incarnation(), known_to_gateways_,
                 peer_clocks_.IncarnationReached(now), is_old ? local::IncarnationAt(now.wall) : 0});
   replica_.minter().Begin(now, used, options_.chance);
+  loading_.lost_homes().OnBegun(replica_.actor().incarnation());
   may_have_shared_ = !loading_.withholds();
   replica_.minter().HoldShared(loading_.withholds());
   disk_check_.Begin(now);

@@ -33,7 +33,7 @@ TEST(ShardSwarmTest, ARegionGetsMoreShardsBeforeItHasJoined) {
 }
 
 TEST(ShardSwarmTest, AHomeThatHasNeverServedIsNotTakenForLost) {
-  for (const std::uint64_t seed : {111233U, 112377U})
+  for (const std::uint64_t seed : {111233U, 112377U, 130167U})
     EXPECT_THAT(RunWithShards(seed).violations, testing::IsEmpty()) << seed;
 }
 
