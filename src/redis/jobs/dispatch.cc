@@ -300,6 +300,21 @@ bool IsMalformed(const Call& call) {
   return !has_keys || (places.step == 2 && call.words.size() % 2 == 0);
 }
 
+// The other parts of a split MSET would be written, although one of them never can be.
+std::string ObjectionToPairs(const Call& call) {
+  const bool is_split = !call.queued && !call.shared_slot && call.command->Has(kSplitsBySlot) &&
+                        (call.spans_namespaces || !call.database.is_home);
+  if (!is_split || call.command->key_step != 2 || !call.around->limits) return {};
+  const CommandLimits limits = call.around->limits();
+  for (std::size_t i = 1; i + 1 < call.words.size(); i += 2) {
+    const std::size_t key_bytes = call.words[i].size();
+    const std::size_t value_bytes = call.words[i + 1].size();
+    if (key_bytes > limits.key_bytes) return KeyTooLarge(key_bytes, limits.key_bytes);
+    if (value_bytes > limits.value_bytes) return ValueTooLarge(value_bytes, limits.value_bytes);
+  }
+  return {};
+}
+
 }  // namespace
 
 std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
@@ -318,6 +333,8 @@ std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
 void Dispatch(Call& call) {
   if (IsHeld(call))
     return call.FailWith({.status = api::Status::kBadRequest, .message = Bytes(kHeldForMove)});
+  if (std::string why = ObjectionToPairs(call); !why.empty())
+    return call.FailWith({.status = api::Status::kTooLarge, .message = std::move(why)});
   call.spans_namespaces ? RunAcrossNamespaces(call) : DispatchInNamespace(call);
 }
 

@@ -120,5 +120,19 @@ TEST_F(LargeWritesTest, ACounterWithVeryManyIdsIsDeletedButNotOverwritten) {
   EXPECT_EQ(Say("EXISTS n other"), Number(0));
 }
 
+class SplitWriteTest : public HomeFixture {
+ protected:
+  SplitWriteTest() : HomeFixture({.key_bytes = 100, .value_bytes = 2000}) { Say("SELECT 2"); }
+};
+
+TEST_F(SplitWriteTest, NoPairIsWrittenIfOneIsOverALimit) {
+  EXPECT_THAT(SayWords({"MSET", "a", "1", Bytes(101, 'k'), "2", "c", "3"}),
+              testing::StartsWith("-ERR the key has 101 bytes"));
+  EXPECT_THAT(SayWords({"MSET", "a", "1", "b", Bytes(2001, 'v'), "c", "3"}),
+              testing::StartsWith("-ERR the value has 2001 bytes"));
+  EXPECT_EQ(Say("EXISTS a b c"), Number(0));
+  EXPECT_EQ(SayWords({"MSET", "a", "1", Bytes(100, 'k'), Bytes(2000, 'v')}), "+OK\r\n");
+}
+
 }  // namespace
 }  // namespace meridian::redis
