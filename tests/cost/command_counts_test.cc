@@ -128,7 +128,7 @@ class CommandCountsTest : public testing::Test, public CountedNode {};
 TEST_F(CommandCountsTest, Allocations) {
   const Bytes value(100, 'x');
   EXPECT_LE(WorkOf({"SET", "key:1234", value}).allocations, 36U);
-  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 13U);
+  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 9U);
   EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 45U);
   EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 44U);
 }
@@ -155,8 +155,8 @@ TEST(PipelineCountsTest, CachedKeysNeedNoReadAndFewAllocations) {
   std::vector<Bytes> mget(11, "s:");
   mget[0] = "MGET";
   const Budget budgets[] = {{{"SET", "s:", value}, 30, 34}, {{"HSET", "h:", "f", value}, 37, 39},
-                            {{"INCR", "c:"}, 41, 28},       {{"GET", "s:"}, 7, 13},
-                            {{"HGETALL", "h:"}, 13, 16},    {mget, 185, 39}};
+                            {{"INCR", "c:"}, 41, 28},       {{"GET", "s:"}, 4, 13},
+                            {{"HGETALL", "h:"}, 13, 16},    {mget, 140, 39}};
   for (const bool is_home : {false, true}) {
     CountedNode node(std::get<topology::Topology>(
         topology::ParseTopology("epoch: 1\n" + (is_home ? HomeTopologyText() : TopologyText()))));
