@@ -188,6 +188,8 @@ void RegionLoading::OnQuestion(Moment now, ProcessId from, const local::LoadingQ
 }
 
 bool RegionLoading::OnAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
+  // The peer has taken a late question of an earlier start for this node's present state.
+  if (answer.nonce != nonce_ && from.role == Role::kNode) Ask(from);
   const auto peer = peers_.find(from);
   if (answer.nonce != nonce_ || peer == peers_.end()) return false;
   peer->second.has_answered = true;

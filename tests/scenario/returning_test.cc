@@ -109,6 +109,29 @@ TEST_F(ReturningTest, OneNodeThatRestartsAsksNoOtherRegionAndACutStopsNothing) {
   }
 }
 
+TEST_F(ReturningTest, ALateQuestionOfAnEarlierStartLeavesNoPeerTakenForLoading) {
+  const ProcessId peer = Scenario::Node(1, 2);
+  const auto restart = [this] {
+    h_.s.Crash(kBack);
+    h_.s.Restart(kBack);
+    AwaitLoaded();
+  };
+  h_.Keep<local::LoadingQuestion>();
+  restart();
+  const auto says_loading = [&](const Message& message) {
+    return message.to == peer && UnpackIf<local::LoadingQuestion>(message.body).value().is_loading;
+  };
+  const auto found = std::ranges::find_if(h_.kept, says_loading);
+  ASSERT_NE(found, h_.kept.end());
+  const Message late = *found;
+  restart();
+  h_.s.Crash(Scenario::Node(1, 3));
+  h_.s.RunFor(std::chrono::seconds(10));
+  h_.s.cluster().at(peer).Deliver(late);
+  h_.s.RunFor(std::chrono::milliseconds(50));
+  EXPECT_EQ(h_.s.Get(peer, "lock", {"last"}).status, api::Status::kNotFound);
+}
+
 TEST_F(ReturningTest, TheWritesOfASilentRegionComeFromAnother) {
   h_.Kill(1);
   TakeLockElsewhere(3);

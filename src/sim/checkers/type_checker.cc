@@ -47,6 +47,7 @@ struct ListReader : std::enable_shared_from_this<ListReader> {
 
   void ReadOn() {
     cluster.Ask(node, list, [self = shared_from_this()](const api::ClientAnswer& answer) {
+      if (answer.values.empty()) self->failure = " (" + answer.message + ")";
       if (!answer.values.empty()) self->Take(answer.values.front());
     });
   }
@@ -65,6 +66,7 @@ struct ListReader : std::enable_shared_from_this<ListReader> {
   api::List list;
   std::vector<Bytes> names;
   bool has_ended = false;
+  std::string failure;
 };
 
 std::vector<ProcessId> OneOfEachRegion(const SimCluster& cluster, const std::string& space_name) {
@@ -273,7 +275,7 @@ void TypeChecker::CheckLists(SimCluster& cluster, const std::vector<ProcessId>& 
     if (one->has_ended && one->names == NamesOf({list.space, list.key}, list.kind)) continue;
     violations.Add("misread: " + ToString(one->node) + " lists " +
                    std::to_string(one->names.size()) + " elements of " + list.key +
-                   ", which are not those that it holds");
+                   ", which are not those that it holds" + one->failure);
   }
 }
 
