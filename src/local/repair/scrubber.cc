@@ -27,7 +27,7 @@ Scrubber::Scrubber(const topology::Ring& ring, Turn& turn, Replica& replica, Reb
 }
 
 void Scrubber::Start(Moment now) {
-  next_step_ = now.monotonic + options_.interval;
+  pass_began_ = next_step_ = now.monotonic + options_.interval;
   const auto stored = OrStop(turn_.Get(Column::kMeta, kScrubPlaceKey));
   if (!stored || rows_read_ != 0 || hurries_) return;
   has_saved_ = true;
@@ -60,7 +60,7 @@ void Scrubber::EndPass() {
 void Scrubber::Hurry(Moment now) {
   MoveTo(0);
   hurries_ = true;
-  next_step_ = now.monotonic;
+  pass_began_ = next_step_ = now.monotonic;
 }
 
 void Scrubber::OnChange(crdt::PartitionKey key, std::size_t leaf, ByteView storage_key,
@@ -96,7 +96,9 @@ void Scrubber::Tick(Moment now) {
   while (!step.cut) {
     if (partition_ >= keys.size()) {
       EndPass();
-      break;
+      pass_began_ = next_step_ =
+          std::max(now.monotonic + options_.interval, pass_began_ + options_.pass_interval);
+      return;
     }
     if (!ReadSome(keys[partition_], step)) {
       step_ = step;

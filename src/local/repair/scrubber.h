@@ -31,6 +31,8 @@ struct RebuildOptions {
   std::size_t bytes_per_step = 1024 * 1024;
   Duration interval = std::chrono::seconds(1);
   std::size_t rows_between_saves = 30'000;
+  // Passes begin at least so far apart, or a small store would be read again and again.
+  Duration pass_interval = std::chrono::minutes(1);
 };
 
 class Scrubber {
@@ -87,6 +89,7 @@ class Scrubber {
   bool unreadable_ = false;  // the leaf has such a row
   bool hurries_ = false;
   Instant next_step_ = kNever;
+  Instant pass_began_{};
   ReadGate gate_;
   Step step_;  // A step goes on after a prefetch.
   std::vector<LeafName> deviating_;

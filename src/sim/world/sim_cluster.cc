@@ -386,6 +386,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.trimming.collected_at_once = options_.erase_at_once;
   options.trimming.looked_between_saves = options_.rows_between_saves;
   options.audit.rebuild.rows_between_saves = options_.rows_between_saves;
+  options.audit.rebuild.pass_interval = {};  // Most runs are shorter than the usual one.
   options.coordinator.siblings_max = options_.siblings_max;
   options.coordinator.hedge_percent = options_.hedge_percent;
   if (options_.plant == Plant::kReuseIncarnation) options.chance = 0;

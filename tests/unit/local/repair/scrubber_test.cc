@@ -37,6 +37,16 @@ TEST_F(ScrubberTest, ReadsSomeRowsAnIntervalAndBeginsAnew) {
   EXPECT_TRUE(check.TakeDeviating().empty());
 }
 
+TEST_F(ScrubberTest, ASmallStoreIsReadOnceAMinuteUnlessItIsHurried) {
+  Scrubber usual{node.ring, node.turn, node.replica, {}};
+  usual.Start(At(0));
+  for (int second = 1; second < 180; ++second) usual.Tick(At(1000 * second));
+  EXPECT_EQ(usual.passes(), 3U);
+  usual.Hurry(At(179'000));
+  for (int step = 0; step < 10; ++step) usual.Tick(At(179'000));
+  EXPECT_EQ(usual.passes(), 4U);
+}
+
 TEST_F(ScrubberTest, WhatIsWrittenMeanwhileIsNoDeviation) {
   Random random(1);
   std::uint64_t number = 200;
