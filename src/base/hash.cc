@@ -23,7 +23,8 @@ PartitionId PartitionOf(Token token, unsigned partition_bits) {
   return {static_cast<std::uint16_t>(token.value >> (64 - partition_bits))};
 }
 
-std::uint64_t HashOf(ByteView bytes, std::uint64_t seed) {
+// Below -O2, each word that xxHash reads would otherwise take two calls.
+[[gnu::flatten]] std::uint64_t HashOf(ByteView bytes, std::uint64_t seed) {
   return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
 }
 
