@@ -72,6 +72,10 @@ class Writer : public cereal::OutputArchive<Writer> {
   void Raw(const void* data, std::size_t size) {
     out_.append(static_cast<const char*>(data), size);
   }
+  // Makes room for so many bytes and the few fields after them, so that they need not move again.
+  void Reserve(std::size_t size) {
+    if (out_.size() + size > out_.capacity()) out_.reserve(out_.size() + size + kLastFieldsBytes);
+  }
   void Varint(std::uint64_t number) {
     if (number < 0x80) return out_.push_back(static_cast<char>(number));
     char buffer[10];
@@ -82,6 +86,8 @@ class Writer : public cereal::OutputArchive<Writer> {
   }
 
  private:
+  static constexpr std::size_t kLastFieldsBytes = 256;
+
   Bytes& out_;
 };
 
@@ -109,6 +115,7 @@ class Reader : public cereal::InputArchive<Reader> {
     return count;
   }
   bool empty() const { return in_.empty(); }
+  ByteView unread() const { return in_; }
 
  private:
   std::uint64_t LongVarint() {

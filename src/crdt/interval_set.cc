@@ -1,6 +1,7 @@
 #include "crdt/interval_set.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace meridian::crdt {
 namespace {
@@ -60,6 +61,18 @@ void IntervalSet::Merge(const IntervalSet& other) {
   }
   all.insert(all.end(), next, end);
   intervals_ = std::move(all);
+}
+
+void IntervalSet::Remove(std::uint64_t sequence) {
+  const auto at = std::ranges::lower_bound(intervals_, sequence, {}, &Interval::last);
+  if (at == intervals_.end() || at->first > sequence) return;
+  if (at->first == at->last) {
+    intervals_.erase(at);
+  } else if (at->last == sequence) {
+    --at->last;
+  } else if (const std::uint64_t first = std::exchange(at->first, sequence + 1); first < sequence) {
+    intervals_.insert(at, {first, sequence - 1});
+  }
 }
 
 bool IntervalSet::Contains(std::uint64_t sequence) const {

@@ -29,6 +29,7 @@ class IntervalSet {
   void Add(std::uint64_t sequence) { Add({sequence, sequence}); }
   void Add(Interval interval);  // Requires 1 <= first <= last.
   void Merge(const IntervalSet& other);
+  void Remove(std::uint64_t sequence);
 
   bool Contains(std::uint64_t sequence) const;
   bool ContainsAll(Interval interval) const;

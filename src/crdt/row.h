@@ -136,13 +136,13 @@ void Row::save(Archive& archive) const {
   }
 }
 
-template <class Archive>
-void Row::load(Archive& archive) {
-  archive(context);
+// Reads the versions that follow a row's context. Each is passed to `take` without its value, which
+// comes beside it as a view of the input.
+template <class Take>
+void ReadVersions(codec::Reader& archive, const Context& context, const Take& take) {
   const std::vector<Dot>& entries = context.entries();
-  std::uint64_t left = archive.Count();
-  versions.clear();
-  for (; left > 0; --left) {
+  Dot last;
+  for (std::uint64_t left = archive.Count(); left > 0; --left) {
     std::uint64_t index = 0;
     std::uint64_t distance = 0;
     std::uint8_t flags = 0;
@@ -153,7 +153,8 @@ void Row::load(Archive& archive) {
     codec::Require(!IsClosing(entry), "version of a closed actor");
     codec::Require(distance < entry.sequence, "version is below its actor's first");
     version.dot = {entry.actor, entry.sequence - distance};
-    if ((flags & 1U) != 0) archive(version.value.emplace());
+    std::optional<ByteView> value;
+    if ((flags & 1U) != 0) value = archive.Raw(archive.Varint());
     if ((flags & 2U) != 0) {
       archive(version.expires_ms);
       codec::Require(version.expires_ms != 0, "expires, and never does");
@@ -173,10 +174,21 @@ void Row::load(Archive& archive) {
       codec::Require(version.lineage.began_ms != 0, "no beginning takes no flag");
     }
     version.is_header = (flags & 16U) != 0;
-    codec::Require(version.value || !version.is_header, "header without a value");
-    codec::Require(versions.empty() || versions.back().dot < version.dot, "versions out of order");
-    versions.push_back(std::move(version));
+    codec::Require(value || !version.is_header, "header without a value");
+    codec::Require(last < version.dot, "versions out of order");
+    last = version.dot;
+    take(version, value);
   }
+}
+
+template <class Archive>
+void Row::load(Archive& archive) {
+  archive(context);
+  versions.clear();
+  ReadVersions(archive, context, [this](const Version& version, std::optional<ByteView> value) {
+    Version& kept = versions.emplace_back(version);
+    if (value) kept.value.emplace(*value);
+  });
 }
 
 }  // namespace meridian::crdt

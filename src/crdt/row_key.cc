@@ -17,7 +17,20 @@ auto StorageKeyHeader(PlacementId placement, Token token, NamespaceId space, Byt
 
 }  // namespace
 
+RowKeyView RowKeyView::Read(codec::Reader& reader) {
+  RowKeyView view;
+  reader(view.placement, view.space);
+  view.key = reader.Raw(reader.Varint());
+  view.element = reader.Raw(reader.Varint());
+  codec::Require(view.key.size() <= RowKey::kKeyBytesMax, "key is too long to store");
+  return view;
+}
+
 Bytes StorageKey(const RowKey& key, Token token) {
+  return StorageKey(RowKeyView{key.placement, key.space, key.key, key.element}, token);
+}
+
+Bytes StorageKey(const RowKeyView& key, Token token) {
   return Joined(StorageKeyHeader(key.placement, token, key.space, key.key), key.key, key.element);
 }
 
@@ -29,15 +42,18 @@ Bytes StorageKey(const RowKey& key) {
   return StorageKey(key, key.token());
 }
 
+std::uint64_t RowHashOfElement(ByteView element, Token token) {
+  return element.empty() ? token.value : token.value ^ HashOf(element);
+}
+
 std::uint64_t RowHash(const RowKey& key, Token token) {
-  return key.element.empty() ? token.value : token.value ^ HashOf(key.element);
+  return RowHashOfElement(key.element, token);
 }
 
 std::uint64_t RowHash(ByteView storage_key, Token token) {
   const std::size_t before =
       kHeader + ReadBigEndian<std::uint16_t>(storage_key.substr(kHeader - sizeof(std::uint16_t)));
-  if (storage_key.size() == before) return token.value;
-  return token.value ^ HashOf(storage_key.substr(before));
+  return RowHashOfElement(storage_key.substr(before), token);
 }
 
 Result<RowKey> ParseStorageKey(ByteView bytes) {

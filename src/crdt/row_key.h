@@ -20,6 +20,17 @@
 
 namespace meridian::crdt {
 
+// The name of a row where it lies in a buffer.
+struct RowKeyView {
+  // Reads the encoding of a RowKey.
+  static RowKeyView Read(codec::Reader& reader);
+
+  PlacementId placement;
+  NamespaceId space;
+  ByteView key;
+  ByteView element;
+};
+
 struct RowKey {
   PlacementId placement;
   NamespaceId space;
@@ -37,8 +48,11 @@ struct RowKey {
   }
   template <class Archive>
   void load(Archive& archive) {
-    archive(placement, space, key, element);
-    codec::Require(key.size() <= kKeyBytesMax, "key is too long to store");
+    const RowKeyView view = RowKeyView::Read(archive);
+    placement = view.placement;
+    space = view.space;
+    key = Bytes(view.key);
+    element = view.element;
   }
 
   static constexpr std::size_t kKeyBytesMax = UINT16_MAX;  // two bytes hold its length
@@ -47,12 +61,14 @@ struct RowKey {
 // Requires key.size() <= RowKey::kKeyBytesMax.
 Bytes StorageKey(const RowKey& key);
 Bytes StorageKey(const RowKey& key, Token token);  // when the caller has computed the token
+Bytes StorageKey(const RowKeyView& key, Token token);
 Bytes StorageKeyOfValue(PlacementId placement, NamespaceId space, ByteView key);
 
 // A number for the row among all rows, for caches and filters: the token of a register, and another
 // one for each element of a key. Both give the same; `token` is the key's.
 std::uint64_t RowHash(const RowKey& key, Token token);
 std::uint64_t RowHash(ByteView storage_key, Token token);
+std::uint64_t RowHashOfElement(ByteView element, Token token);
 
 // kCorrupt when the bytes are not a row's key or the token in it is not the key's.
 Result<RowKey> ParseStorageKey(ByteView bytes);

@@ -14,6 +14,12 @@
 
 namespace meridian::crdt {
 
+// `content_bytes` are those of the row's key, element and values.
+inline std::size_t ApproximateRowBytes(std::size_t content_bytes, const Context& context,
+                                       std::size_t dots) {
+  return 48 + content_bytes + 12 * context.entries().size() + 16 * dots;
+}
+
 struct RowUpdate {
   RowKey key;
   Row row;
@@ -27,12 +33,9 @@ struct RowUpdate {
 
   // Bytes this takes in a message, roughly; for batch limits.
   std::size_t ApproximateBytes() const {
-    std::size_t bytes = 48 + key.key.size() + key.element.size() + 16 * listed.size() +
-                        12 * row.context.entries().size();
-    for (const Version& version : row.versions) {
-      bytes += 16 + (version.value ? version.value->size() : 0);
-    }
-    return bytes;
+    std::size_t bytes = key.key.size() + key.element.size();
+    for (const Version& version : row.versions) bytes += version.value ? version.value->size() : 0;
+    return ApproximateRowBytes(bytes, row.context, row.versions.size() + listed.size());
   }
 };
 

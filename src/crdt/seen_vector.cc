@@ -71,6 +71,13 @@ void SeenVector::Merge(const SeenVector& other) {
   entries_.insert(entries_.end(), std::move_iterator(next), std::move_iterator(mine.end()));
 }
 
+void SeenVector::Remove(const Dot& dot) {
+  const auto at = std::ranges::lower_bound(entries_, dot.actor, {}, &Entry::actor);
+  if (at == entries_.end() || at->actor != dot.actor) return;
+  at->sequences.Remove(dot.sequence);
+  if (at->sequences.empty()) entries_.erase(at);
+}
+
 const IntervalSet* SeenVector::SequencesOf(Actor actor) const {
   const auto at = std::ranges::lower_bound(entries_, actor, {}, &Entry::actor);
   return at == entries_.end() || at->actor != actor ? nullptr : &at->sequences;

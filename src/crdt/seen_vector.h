@@ -38,6 +38,7 @@ class SeenVector {
   bool Add(const Dot& dot);
   void Add(Actor actor, const IntervalSet& sequences);
   void Merge(const SeenVector& other);
+  void Remove(const Dot& dot);
 
   bool Contains(const Dot& dot) const;
   bool Covers(const SeenVector& other) const;

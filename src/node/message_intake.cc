@@ -20,13 +20,12 @@ bool BringsValue(const crdt::RowUpdate& update) {
   return std::ranges::any_of(update.row.versions, &crdt::Version::HasClientValue);
 }
 
-// Returns the rows that the message asks its receiver to write or to vote for, or null.
+// Returns the rows of a new write that the receiver is to apply or to vote for, or null.
 template <class Union>
 auto RowsToWriteIn(Union& message) -> decltype(&message.template As<local::Decided>().rows) {
   using Kind = local::VoteCall::Kind;
   if (auto* const copies = message.template If<local::Replicate>()) return &copies->rows;
   if (auto* const notice = message.template If<local::Decided>()) return &notice->rows;
-  if (auto* const missed = message.template If<local::CatchUpRows>()) return &missed->rows;
   auto* const call = message.template If<local::VoteCall>();
   const bool is_vote =
       call != nullptr && (call->kind == Kind::kAccept || call->kind == Kind::kOffer);
@@ -60,10 +59,11 @@ bool DiskIntake::Fit(DiskRoom room, ProcessId from, local::RingMessage& message)
   if (IsMessageOf<local::Trimmed, local::FillRows, local::FilledElsewhere, local::AuditRestore,
                   local::CopyMend>(message))
     return false;
-  std::vector<crdt::RowUpdate>* const rows = RowsToWriteIn(message);
-  if (rows == nullptr || std::ranges::none_of(*rows, BringsValue)) return true;
-  const crdt::RowKey& key = rows->front().key;
-  const auto* const list = ring_.ListOf(ring_.PartitionOfToken(key.placement, key.token()));
+  crdt::EncodedRows* const rows = RowsToWriteIn(message);
+  if (rows == nullptr || std::ranges::none_of(*rows, &crdt::EncodedRow::has_client_value))
+    return true;
+  const crdt::EncodedRow first = (*rows)[0];
+  const auto* const list = ring_.ListOf(ring_.PartitionOfToken(first.placement(), first.token()));
   if (from.role == Role::kNode && list != nullptr &&
       local::ShortageOfQuorum(*list, liveness_).room != DiskRoom::kPlenty)
     return true;
@@ -73,7 +73,7 @@ bool DiskIntake::Fit(DiskRoom room, ProcessId from, local::RingMessage& message)
     copies->id = 0;
     copies->deadline = {};
   }
-  std::erase_if(*rows, BringsValue);
+  *rows = rows->Only([](crdt::EncodedRow row) { return !row.has_client_value(); });
   return !rows->empty();
 }
 
@@ -89,11 +89,16 @@ void AddressRows(const topology::Ring& ring, const local::Liveness& liveness,
 }
 
 bool IsOnlyForAddressee(const topology::Ring& ring, const local::RingMessage& message) {
-  const std::vector<crdt::RowUpdate>* const rows = RowsToWriteIn(message);
-  return rows != nullptr && std::ranges::any_of(*rows, [&](const crdt::RowUpdate& update) {
-           const auto* const placement = ring.topology().FindPlacement(update.key.placement);
-           return placement == nullptr || placement->HasLog();
-         });
+  const auto may_have_log = [&](PlacementId id) {
+    const auto* const placement = ring.topology().FindPlacement(id);
+    return placement == nullptr || placement->HasLog();
+  };
+  if (const auto* const missed = message.If<local::CatchUpRows>()) {
+    return std::ranges::any_of(missed->rows, may_have_log,
+                               [](const crdt::RowUpdate& update) { return update.key.placement; });
+  }
+  const crdt::EncodedRows* const rows = RowsToWriteIn(message);
+  return rows != nullptr && std::ranges::any_of(*rows, may_have_log, &crdt::EncodedRow::placement);
 }
 
 }  // namespace meridian::node

@@ -74,8 +74,8 @@ void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
     }
   };
   message.Visit(Overloaded{
-      [&](const local::Replicate& m) { apply(m.rows); },
-      [&](const local::Decided& m) { apply(m.rows); },
+      [&](const local::Replicate& m) { replica.RehearseApply(m.rows); },
+      [&](const local::Decided& m) { replica.RehearseApply(m.rows); },
       [&](const local::VoteCall& m) { takers.ordering.Rehearse(m); },
       [&](const local::CatchUpRows& m) { apply(m.rows); },
       [&](const local::BarrierCall& m) { apply(m.rows); },

@@ -29,8 +29,8 @@ bool RingNode::MayShow(ProcessId reader, PlacementId placement) const {
 auto RingNode::ForCopies(Moment now, ProcessId from) {
   const NodeId node{from.number};
   return Overloaded{
-      [=, this](local::Replicate& m) {
-        if (TimeLeft(from, m)) replica_server_.OnReplicate(from, std::move(m));
+      [=, this](const local::Replicate& m) {
+        if (TimeLeft(from, m)) replica_server_.OnReplicate(from, m);
       },
       [=, this](const local::ReadRow& m) {
         if (TimeLeft(from, m)) replica_server_.OnReadRow(from, m, MayShow(from, m.key.placement));
@@ -60,7 +60,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
         if (!m.check.voters.empty() && !loading_.Knows(m.partition)) m.check.voters.clear();
         ordering_.OnCall(now, from, std::move(m));
       },
-      [=, this](local::Decided& m) { ordering_.OnDecided(std::move(m)); },
+      [=, this](const local::Decided& m) { ordering_.OnDecided(m); },
       [=, this](local::BarrierCall& m) {
         // A takeover begins without a ballot. It must go on, because loading waits for open votes.
         const bool is_barrier = m.ballot.round != 0;

@@ -248,9 +248,9 @@ bool GatewayNode::TakePage(const Message& message) {
 
 void GatewayNode::OnFeed(const local::FeedRows& rows) {
   rows_fed_ += rows.rows.size();
-  for (const crdt::RowUpdate& update : rows.rows) {
-    const auto key = ring_.PartitionOfToken(update.key.placement, update.key.token());
-    for (auto& [id, remote] : remotes_) remote.Offer({key, update});
+  for (const crdt::EncodedRow row : rows.rows) {
+    const auto key = ring_.PartitionOfToken(row.placement(), row.token());
+    for (auto& [id, remote] : remotes_) remote.Offer({key, row});
   }
 }
 
@@ -299,8 +299,8 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
   if (view_change_.Take(message, from)) return;
   if (!message.Is<Batch>()) held_questions_.MarkChanged();
   message.Visit(Overloaded{
-      [&](Batch& m) {
-        writer_.Write(now, {from, m.boot_id, m.number}, std::move(m.rows));
+      [&](const Batch& m) {
+        writer_.Write(now, {from, m.boot_id, m.number}, m.rows);
       },
       [&](const BatchAck& m) { remote.OnAck(now, m); },
       [&](const HeldDotsRequest& m) {
@@ -371,8 +371,8 @@ void GatewayNode::OnLoadingQuestion(Moment now, const Message& envelope,
 void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {
   PieceGatherer::Outcome outcome = pieces_.Take(now.monotonic, from, piece);
   if (const auto* wanted = std::get_if<PiecesWanted>(&outcome)) turn_.Send(from, Pack(*wanted));
-  if (auto* batch = std::get_if<Batch>(&outcome)) {
-    writer_.Write(now, {from, batch->boot_id, batch->number}, std::move(batch->rows));
+  if (const auto* batch = std::get_if<Batch>(&outcome)) {
+    writer_.Write(now, {from, batch->boot_id, batch->number}, batch->rows);
   }
 }
 
@@ -386,8 +386,8 @@ void GatewayNode::FromRemovedRegion(Moment now, ProcessId from, WanMessage messa
   }
   const auto rescued = rescues_.find(from.region);
   if (rescued == rescues_.end() || now.monotonic >= rescued->second.until || !view_.ready()) return;
-  if (auto* batch = message.If<Batch>()) {
-    writer_.Write(now, {from, batch->boot_id, batch->number}, std::move(batch->rows));
+  if (const auto* batch = message.If<Batch>()) {
+    writer_.Write(now, {from, batch->boot_id, batch->number}, batch->rows);
   } else if (const auto* piece = message.If<BatchPiece>()) {
     OnPiece(now, from, *piece);
   } else if (const auto* trimmed = message.If<RegionTrimmed>()) {

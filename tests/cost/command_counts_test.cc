@@ -1,129 +1,31 @@
 // How often the usual commands allocate and copy their value, from the bytes of a request to those
-// of its reply. They are sent to a node without peers. Sockets and RocksDB are not counted.
+// of its reply, and then at other replicas. Sockets and RocksDB are not counted.
 
 #include <gtest/gtest.h>
 
 #include <iostream>
 #include <utility>
 
-#include "cost/instructions.h"
+#include "cost/counted_system.h"
 #include "cost/metered_node.h"
-#include "cost/work.h"
-#include "redis/conversation.h"
-#include "redis/databases.h"
-#include "redis/program.h"
 #include "support/lone_machine.h"
 #include "topology/topology_text.h"
 
 namespace meridian::cost {
 namespace {
 
-constexpr std::size_t kLargeValueBytes = 100'000;
 constexpr std::size_t kPipelineLength = 16;
 
-class CountedNode {
- public:
-  explicit CountedNode(topology::Topology topology = test::TopologyOfOne())
-      : node_(Options(std::move(topology)), disk_, signer_, log_) {
-    node_.Start(now_);
-    for (int i = 0; i < 20; ++i) Pass();
-    around_.databases = [databases = redis::DatabasesIn(node_.ring())] { return databases; };
-  }
+class CommandCountsTest : public testing::Test, public CountedSystem {
+ protected:
+  static constexpr std::size_t kLargeValueBytes = 100'000;
 
-  // The first runs create the key, and take its partition over. Of the later ones the cheapest
-  // counts, because queues allocate only now and then.
-  Work WorkOf(const std::vector<Bytes>& words) { return WorkOfAll({words}); }
-  Work WorkOfAll(const std::vector<std::vector<Bytes>>& pipeline) {
-    const Bytes request = RequestOf(pipeline);
-    for (int i = 0; i < 3; ++i) Run(request);
-    return std::ranges::min({Run(request), Run(request), Run(request)}, {}, &Work::allocations);
-  }
-  // Call WorkOf first, so that the key exists.
-  std::uint64_t InstructionsOf(const std::vector<Bytes>& words) {
-    const Bytes request = RequestOf({words});
-    return CountInstructions([&] { Run(request); });
-  }
+  CommandCountsTest() : CountedSystem(test::TopologyOfOne()) {}
+
   std::uint64_t CopiesOf(const std::vector<Bytes>& words) {
     return WorkOf(words).bytes_copied / kLargeValueBytes;
   }
-
- private:
-  static Bytes RequestOf(const std::vector<std::vector<Bytes>>& pipeline) {
-    Bytes request;
-    for (const std::vector<Bytes>& words : pipeline) {
-      request += '*' + std::to_string(words.size()) + "\r\n";
-      for (const Bytes& word : words)
-        request += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
-    }
-    return request;
-  }
-
-  static node::RingNodeOptions Options(topology::Topology topology) {
-    node::RingNodeOptions options;
-    options.topology = std::move(topology);
-    options.self = test::Node(1);
-    options.interpreter = redis::ProgramInterpreter(redis::StoppedClock);
-    return options;
-  }
-
-  Work Run(const Bytes& request) {
-    sent_.clear();
-    WorkDone() = {};
-    conversation_.Receive(now_, request);
-    for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) {
-      for (redis::Conversation::Outgoing& one : conversation_.TakeBatches()) {
-        const auto exchange = std::visit([](const auto& request) { return request.exchange; }, one);
-        node_.Serve(now_, {{sent_.size()}, {}, exchange});
-        sent_.push_back(std::move(one));
-      }
-      EndTurns();
-      if (conversation_.IsBusy()) Pass();
-    }
-    const Bytes reply = conversation_.TakeReplies();
-    const Work work = WorkDone();
-    EXPECT_FALSE(reply.empty() || reply.starts_with('-')) << reply;
-    return work;
-  }
-
-  void Deliver(const Answer& answer) {
-    const redis::Conversation::Outgoing sent = std::exchange(sent_[answer.tag.value], {});
-    if (const auto* const batch = std::get_if<redis::Conversation::Batch>(&sent))
-      return conversation_.OnAnswer(now_, *batch, answer.body);
-    const auto& request = std::get<redis::Conversation::Request>(sent);
-    conversation_.OnAnswer(now_, request.call, request.place, answer.body);
-  }
-
-  void Pass() {
-    now_.monotonic += std::chrono::milliseconds(100);
-    now_.wall += std::chrono::milliseconds(100);
-    node_.Tick(now_);
-    EndTurns();
-  }
-
-  void EndTurns() {
-    for (bool goes_on = true; goes_on;) {
-      Output output = node_.TakeOutput();
-      goes_on = !output.messages.empty() || !output.writes.writes.empty();
-      const Work before_the_disk = WorkDone();
-      disk_.Apply(output.writes);
-      WorkDone() = before_the_disk;
-      if (output.writes.id != BatchId{}) node_.Durable(now_, output.writes.id);
-      for (const Answer& answer : output.replies) Deliver(answer);
-      for (Outgoing& outgoing : output.messages) node_.Receive(now_, std::move(outgoing.message));
-    }
-  }
-
-  Moment now_ = test::At(std::chrono::seconds(1));
-  MemoryDisk disk_;
-  test::PlainSigner signer_;
-  test::MemoryLog log_;
-  node::RingNode node_;
-  redis::Surroundings around_;
-  redis::Conversation conversation_{around_, {}, {}};
-  std::vector<redis::Conversation::Outgoing> sent_;  // Their tags are their places here.
 };
-
-class CommandCountsTest : public testing::Test, public CountedNode {};
 
 TEST_F(CommandCountsTest, Allocations) {
   const Bytes value(100, 'x');
@@ -158,7 +60,7 @@ TEST(PipelineCountsTest, CachedKeysNeedNoReadAndFewAllocations) {
                             {{"INCR", "c:"}, 41, 28},       {{"GET", "s:"}, 4, 13},
                             {{"HGETALL", "h:"}, 13, 16},    {mget, 140, 39}};
   for (const bool is_home : {false, true}) {
-    CountedNode node(std::get<topology::Topology>(
+    CountedSystem node(std::get<topology::Topology>(
         topology::ParseTopology("epoch: 1\n" + (is_home ? HomeTopologyText() : TopologyText()))));
     for (const Budget& budget : budgets) {
       SCOPED_TRACE(budget.words[0] + (is_home ? " in a home" : ""));
@@ -176,6 +78,47 @@ TEST_F(CommandCountsTest, CopiesOfTheValue) {
   EXPECT_LE(CopiesOf({"HSET", "hash:1234", "field", value}), 12U);
 }
 
+topology::Topology TwoRegionsOfThree() {
+  std::string text = "epoch: 1\nsystem: cost\npartitions: 16\nregions:\n";
+  for (const std::string region : {"1", "2"}) {
+    const auto host = [&](const std::string& number) {
+      return "host: 10.0." + region + '.' + number;
+    };
+    text += "  r" + region + ":\n    id: " + region + "\n    nodes:\n";
+    for (const std::string node : {"1", "2", "3"}) {
+      text += "      n" + region + node + ": {id: " + node + ", rack: k" + node + ", " +
+              host(node) + ", http: 7601, ring: 7611, client: 7621, redis: 7631}\n";
+    }
+    text += "    gateways:\n      g" + region + ": {id: 1, " + host("9") +
+            ", http: 7601, ring: 7611, wan: 7641}\n";
+  }
+  return std::get<topology::Topology>(topology::ParseTopology(
+      text +
+      "placements:\n  all: {id: 1, replicas: {r1: 3, r2: 3}}\n"
+      "namespaces:\n  default: {id: 1, placement: all, policy: lww, merge: loose}\n"));
+}
+
+TEST(ReplicationCountsTest, GatewaysAllocateForBatchesAndNotForRows) {
+  constexpr std::size_t kRows = 512;
+  CountedSystem system(TwoRegionsOfThree());
+  std::vector<std::vector<Bytes>> pipeline;
+  for (std::size_t key = 0; key < kRows; ++key)
+    pipeline.push_back({"SET", "key:" + std::to_string(key), Bytes(100, 'x')});
+  const std::map<ProcessId, Work> work = system.WorkOfEachProcess(pipeline);
+  std::map<std::pair<RegionId, Role>, std::uint64_t> allocations;
+  for (const auto& [process, done] : work) {
+    allocations[{process.region, process.role}] += done.allocations;
+    EXPECT_EQ(done.rows_written >= kRows, process.role == Role::kNode);
+  }
+  const auto for_a_row = [&](std::uint16_t region, Role role) {
+    return static_cast<double>(allocations.at({{region}, role})) / kRows;
+  };
+  EXPECT_LE(for_a_row(1, Role::kNode), 66);
+  EXPECT_LE(for_a_row(1, Role::kGateway), 0.5);
+  EXPECT_LE(for_a_row(2, Role::kGateway), 0.5);
+  EXPECT_LE(for_a_row(2, Role::kNode), 33);
+}
+
 // The keys key:* of database 0 are in the namespace `local`, which has that many other prefixes.
 topology::Topology WithPrefixes(int others) {
   std::string prefixes = "\"key:\"";
@@ -190,8 +133,8 @@ topology::Topology WithPrefixes(int others) {
 }
 
 TEST(PrefixCountsTest, AThousandPrefixesAddNoAllocationAndAtMostFivePercentOfTheInstructions) {
-  CountedNode plain(WithPrefixes(0));
-  CountedNode divided(WithPrefixes(999));
+  CountedSystem plain(WithPrefixes(0));
+  CountedSystem divided(WithPrefixes(999));
   for (const std::vector<Bytes>& words :
        std::vector<std::vector<Bytes>>{{"SET", "key:1", "v"},
                                        {"GET", "key:1"},

@@ -200,7 +200,7 @@ std::vector<local::RingMessage> RingMessages() {
   const local::Mend mend{"row", {5}, local::AuditCause::kContent, true};
   const local::RowPrint print{
       "row", {5}, true, Rows()[2].context, {{{kActors[0], 300}, {6}, true}}};
-  return {local::Replicate{7, RowUpdates(), {1000, 500}},
+  return {local::Replicate{7, crdt::EncodedRows(RowUpdates()), {1000, 500}},
           local::ReplicateAck{{300}},
           local::ReadRow{7, kKey, true, {1000, 500}},
           local::RowRead{7, Rows()[2]},
@@ -210,10 +210,10 @@ std::vector<local::RingMessage> RingMessages() {
           local::CatchUpRequest{7, {seen}},
           local::CatchUpRows{7, RowUpdates(), true},
           local::FeedOrder{5, 6},
-          local::FeedRows{RowUpdates()},
+          local::FeedRows{crdt::EncodedRows(RowUpdates())},
           local::SeenReport{5, 6, 7, {1, 2}, {seen}, 300, {seen.key}, 300, 300},
           local::LogRead{7, {seen}},
-          local::LogRows{7, RowUpdates(), 2, true},
+          local::LogRows{7, crdt::EncodedRows(RowUpdates()), 2, true},
           local::HeldRequest{7, seen.key, {kActors[0], 3}},
           local::HeldEverywhere{7},
           local::ForwardRefused{7, 300, 5},
@@ -295,7 +295,7 @@ std::vector<local::RingMessage> CopyMessages() {
 
 std::vector<wan::WanMessage> WanMessages() {
   const crdt::PartitionSeen seen{{{1}, {2}}, SeenVectors()[1]};
-  return {wan::Batch{5, 6, RowUpdates()},
+  return {wan::Batch{5, 6, crdt::EncodedRows(RowUpdates())},
           wan::BatchAck{5, {6, 7}},
           wan::HeldDotsRequest{{2}},
           wan::HeldDots{{{1}, {2}}, {seen}},

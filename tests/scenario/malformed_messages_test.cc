@@ -54,10 +54,12 @@ TEST_F(MalformedVotesTest, AVoteUnderAnotherBallotThanItsCallsIsNotCast) {
   local::VoteCall call = UnpackIf<local::VoteCall>(offer.body).value();
   call.kind = local::VoteCall::Kind::kAccept;
   call.vote.accepted.round += 100;
-  crdt::Row& row = call.vote.rows.at(0).row;
+  crdt::RowUpdate update = call.vote.rows[0].Decode();
+  crdt::Row& row = update.row;
   ++row.versions.at(0).dot.sequence;
   row.versions.at(0).value = "never written";
   row.context.Add(row.versions.at(0).dot);
+  call.vote.rows = {update};
   ExpectDropped(offer, call);
 }
 
@@ -79,7 +81,7 @@ class ClaimedDotsTest : public MalformedVotesTest, public testing::WithParamInte
 
 TEST_P(ClaimedDotsTest, TheSequencerGoesOnUnderAnotherActor) {
   const Message offer = RealOffer();
-  Claim(offer, UnpackIf<local::VoteCall>(offer.body).value().vote.rows.at(0));
+  Claim(offer, UnpackIf<local::VoteCall>(offer.body).value().vote.rows[0].Decode());
   Say(a_, {"SET", "x", "may be refused"});
   s_.RunFor(seconds(2));
   EXPECT_EQ(Say(a_, {"SET", "x", "new"}), "+OK\r\n");

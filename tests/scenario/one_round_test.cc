@@ -297,7 +297,7 @@ TEST_F(ReportsTest, AnOldReportShowsNoHalfOfALaterSequencersBatch) {
   });
   ASSERT_THAT(Say(b_, {"MGET", "{t}x", "{t}y"}), testing::StartsWith("*2"));
   ASSERT_EQ(Say(b_, {"MSET", "{t}x", "two", "{t}y", "two"}), "+OK\r\n");
-  notice.value().rows.resize(1);
+  notice.value().rows = {notice.value().rows[0].Decode()};
   LoseIf([&](const Message& message) {
     if (message.from == a_ && Is<local::Forwarded>(message)) answers.push_back(message.body);
     return Is<local::CatchUpRows>(message);

@@ -165,7 +165,7 @@ TEST_F(SequencerTest, AReadShowsNoHalfOfALaterSequencersBatch) {
   s_.cluster().network().SetRewrite([this](const Message& message) {
     std::optional<local::Decided> rows = UnpackIf<local::Decided>(message.body);
     if (!rows || message.to != a_) return message.body;
-    rows->rows.resize(1);
+    rows->rows = {rows->rows[0].Decode()};
     return local::Pack(*rows);
   });
   ASSERT_EQ(Say(b_, {"MSET", "{t}x", "2", "{t}y", "2"}), "+OK\r\n");

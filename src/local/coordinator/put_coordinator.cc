@@ -55,7 +55,7 @@ crdt::Stamp StampAbove(crdt::HybridClock& clock, Moment now, const crdt::Row& he
 Bytes HintOf(ByteView replicate, std::size_t needed, std::vector<NodeId> absent) {
   std::optional<Replicate> rows = UnpackIf<Replicate>(replicate);
   MERIDIAN_CHECK(rows.has_value());
-  return Pack(KeepHint{rows->id, static_cast<std::uint32_t>(needed), std::move(rows->rows),
+  return Pack(KeepHint{rows->id, static_cast<std::uint32_t>(needed), rows->rows.Decode(),
                        std::move(absent)});
 }
 
@@ -207,22 +207,22 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   Replicate message{replica_.minter().NewMessageId(),
                     {},
                     RequestDeadline::Until(now.monotonic, now.monotonic + order.timeout)};
-  message.rows.push_back({order.key, crdt::Updated(held, *std::move(change)), {}});
-  if (!place.stands_in) {
-    replica_.minter().ShortenContext(now.wall, place.partition, message.rows.front().row);
-  }
-  MERIDIAN_CHECK(message.rows.front().row.context.Covers(stored.context));  // This is rule 1.
+  crdt::RowUpdate update{order.key, crdt::Updated(held, *std::move(change)), {}};
+  if (!place.stands_in) replica_.minter().ShortenContext(now.wall, place.partition, update.row);
+  MERIDIAN_CHECK(update.row.context.Covers(stored.context));  // This is rule 1.
   Outcome outcome;
   outcome.ticket = order.ticket;
   outcome.key = order.key;
-  outcome.token = TokenAfter(message.rows.front(), dot, std::move(read));
+  outcome.token = TokenAfter(update, dot, std::move(read));
   outcome.dot = dot;
   outcome.needed = order.w;
-  if (order.As<crdt::NewEnd>() != nullptr) outcome.row = message.rows.front().row;
-  const std::uint64_t id = message.id;
+  if (order.As<crdt::NewEnd>() != nullptr) outcome.row = update.row;
+  message.rows.Add(update);
   Bytes body = Pack(message);
-  WriteOwn(now, stored, std::move(message), order, place, std::move(storage_key));
-  StartPut(now, order, id, std::move(outcome), std::move(body), place);
+  if (!place.stands_in && ring_.LeavesRegion(order.key.placement))
+    minted_.push_back({std::move(message.rows), turn_.Open()});
+  WriteOwn(now, stored, std::move(update), order, place, std::move(storage_key));
+  StartPut(now, order, message.id, std::move(outcome), std::move(body), place);
 }
 
 void PutCoordinator::EndUnchanged(const PutOrder& order, const crdt::Row& held) {
@@ -245,16 +245,14 @@ const crdt::Row* PutCoordinator::LookAtOwn(const PutOrder& order, const Place& p
   return &scratch;
 }
 
-void PutCoordinator::WriteOwn(Moment now, const crdt::Row& stored, Replicate message,
+void PutCoordinator::WriteOwn(Moment now, const crdt::Row& stored, crdt::RowUpdate update,
                               const PutOrder& order, const Place& place, Bytes storage_key) {
-  crdt::RowUpdate& update = message.rows.front();
   if (place.stands_in) {
     // Refusal has seen to the room, but for the bytes of contexts. What a stand-in minted, gateways
     // find in the logs of the primaries.
     hints_.KeepOwn(now, update, order.w, place.list.Primaries());
     return;
   }
-  if (ring_.LeavesRegion(update.key.placement)) minted_.push_back({update, turn_.Open()});
   replica_.ApplyOver(std::move(storage_key), stored, std::move(update), place.token);
 }
 

@@ -70,10 +70,10 @@ class PutCoordinator {
   Instant NextDeadline() const { return timers_.Next(); }
 
   std::vector<Outcome> TakeOutcomes() { return std::exchange(outcomes_, {}); }
-  // Rows minted since the last call that other regions hold, too, each with the batch that makes it
+  // Rows minted since the last call that other regions hold, too, with the batch that makes them
   // durable; for the gateways.
   struct Minted {
-    crdt::RowUpdate update;
+    crdt::EncodedRows rows;
     BatchId batch;
   };
   std::vector<Minted> TakeMinted() { return std::exchange(minted_, {}); }
@@ -127,7 +127,7 @@ class PutCoordinator {
   void Refuse(const PutOrder& order, OutcomeStatus status, std::size_t reached = 0,
               std::size_t asked = 0);
   // Takes what the message has to the own copy.
-  void WriteOwn(Moment now, const crdt::Row& stored, Replicate message, const PutOrder& order,
+  void WriteOwn(Moment now, const crdt::Row& stored, crdt::RowUpdate update, const PutOrder& order,
                 const Place& place, Bytes storage_key);
   void StartPut(Moment now, const PutOrder& order, std::uint64_t id, Outcome outcome, Bytes message,
                 const Place& place);

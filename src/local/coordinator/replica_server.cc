@@ -10,14 +10,13 @@
 namespace meridian::local {
 
 // The ack waits until every row is durable, also those that came before and are being synced.
-void ReplicaServer::OnReplicate(ProcessId from, Replicate message) {
+void ReplicaServer::OnReplicate(ProcessId from, const Replicate& message) {
   BatchId after;
-  for (crdt::RowUpdate& update : message.rows) {
-    const std::uint64_t hash = crdt::RowHash(update.key, update.key.token());
-    const bool syncs = ring_.topology().Syncs(update.key.space);
+  for (const crdt::EncodedRow row : message.rows) {
     // An ack would count this copy, so a row that is not ours must go without one.
-    if (!replica_.Apply(std::move(update))) return;
-    if (syncs) after = std::max(after, replica_.DurabilityOf(hash));
+    if (!replica_.Apply(row)) return;
+    if (ring_.topology().Syncs(row.space()))
+      after = std::max(after, replica_.DurabilityOf(row.Hash()));
   }
   if (message.id != 0) acks_.Add(from, message.id, after);
 }

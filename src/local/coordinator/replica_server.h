@@ -21,7 +21,7 @@ class ReplicaServer {
   ReplicaServer(const topology::Ring& ring, Turn& turn, Replica& replica, HintStore& hints)
       : ring_(ring), turn_(turn), replica_(replica), hints_(hints), acks_(turn) {}
 
-  void OnReplicate(ProcessId from, Replicate message);
+  void OnReplicate(ProcessId from, const Replicate& message);
   void OnKeepHint(Moment now, ProcessId from, const KeepHint& message);
   // `has_begun`: it is known by now that this disk is not an old one.
   void OnReadRow(ProcessId from, const ReadRow& read, bool has_begun);

@@ -142,15 +142,15 @@ void HintedHandoff::Begin(Moment now, crdt::PartitionKey key) {
 }
 
 void HintedHandoff::Send(std::uint64_t id, Page& page, const std::vector<NodeId>& primaries) {
-  Replicate message{id, {}};
+  std::vector<crdt::RowUpdate> rows;
   std::size_t bytes = 0;
   for (const HintStore::Stored& hint : page.left) {
-    AppendUpdates(hint, message.rows);
+    AppendUpdates(hint, rows);
     bytes += hint.bytes;
   }
-  counters_.rows_sent += message.rows.size() * primaries.size();
+  counters_.rows_sent += rows.size() * primaries.size();
   allowance_ -= static_cast<std::int64_t>(bytes * primaries.size());
-  const Bytes body = Pack(message);
+  const Bytes body = Pack(Replicate{id, crdt::EncodedRows(rows), {}});
   for (const NodeId node : primaries) {
     page.asked.insert(node);
     if (node != self()) {
@@ -158,7 +158,7 @@ void HintedHandoff::Send(std::uint64_t id, Page& page, const std::vector<NodeId>
       continue;
     }
     bool holds = true;  // not over a copy that cannot be read
-    for (crdt::RowUpdate& update : message.rows) holds &= replica_.Apply(std::move(update));
+    for (crdt::RowUpdate& update : rows) holds &= replica_.Apply(std::move(update));
     if (!holds) page.asked.erase(node);
     page.own = turn_.Barrier();
   }

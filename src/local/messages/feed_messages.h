@@ -17,8 +17,8 @@
 
 #include "base/codec.h"
 #include "base/trailing_flag.h"
+#include "crdt/encoded_rows.h"
 #include "crdt/partition_key.h"
-#include "crdt/row_update.h"
 #include "local/messages/message.h"
 
 namespace meridian::local {
@@ -46,7 +46,7 @@ struct FeedRows {
   static constexpr std::uint8_t kNumber = 10;
   static constexpr Needs kNeeds{};
 
-  std::vector<crdt::RowUpdate> rows;
+  crdt::EncodedRows rows;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -139,7 +139,7 @@ struct LogRows {
   static constexpr Needs kNeeds{};
 
   std::uint64_t id = 0;
-  std::vector<crdt::RowUpdate> rows;
+  crdt::EncodedRows rows;
   // Log rows whose data row is missing; never shown as covered (rule 3).
   std::uint64_t dangling = 0;
   bool more = false;

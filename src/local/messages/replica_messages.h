@@ -19,8 +19,8 @@
 #include "base/codec.h"
 #include "base/ids.h"
 #include "base/trailing_flag.h"
+#include "crdt/encoded_rows.h"
 #include "crdt/partition_key.h"
-#include "crdt/row_update.h"
 #include "crdt/seen_vector.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
@@ -35,7 +35,7 @@ struct Replicate {
   static constexpr Needs kNeeds{.room = true, .same_view = true};
 
   std::uint64_t id = 0;
-  std::vector<crdt::RowUpdate> rows;
+  crdt::EncodedRows rows;
   RequestDeadline deadline;
 
   template <class Archive>

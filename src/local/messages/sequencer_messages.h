@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "crdt/context.h"
+#include "crdt/encoded_rows.h"
 #include "crdt/partition_key.h"
 #include "crdt/seen_vector.h"
 #include "local/messages/order_messages.h"
@@ -74,7 +75,7 @@ struct PartitionVote {
   OrderBallot promised;      // Nothing below this is voted for.
   OrderBallot accepted;      // The ballot of the last batch that was voted for.
   std::uint64_t number = 0;  // That batch's place among those of its ballot, from 0 on.
-  std::vector<crdt::RowUpdate> rows{};
+  crdt::EncodedRows rows{};
   VoteChain chain{};  // Whatever holds the vote encodes this as its own last field.
 
   bool IsAfter(const PartitionVote& other) const {
@@ -183,7 +184,7 @@ struct Decided {
 
   crdt::PartitionKey partition;
   Actor minter;  // It has minted the dots of the batch.
-  std::vector<crdt::RowUpdate> rows{};
+  crdt::EncodedRows rows{};
 
   template <class Archive>
   void serialize(Archive& archive) {

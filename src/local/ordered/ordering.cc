@@ -127,14 +127,14 @@ void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
 }
 
 // To a node that believes that it leads, the rows of another sequencer must count as changes.
-void Ordering::OnDecided(Decided notice) {
+void Ordering::OnDecided(const Decided& notice) {
   if (!replica_.log().Holds(notice.partition)) return;
   const Sequencer* const own = sequencers_.Find(notice.partition);
   if (own == nullptr || !own->leads()) {
     replica_.log().SetOrderedActor(notice.partition, notice.minter);
   }
   const Turn::LazyWrites lazy(turn_);
-  for (crdt::RowUpdate& update : notice.rows) replica_.Apply(std::move(update));
+  for (const crdt::EncodedRow row : notice.rows) replica_.Apply(row);
 }
 
 std::optional<ReplicaReport> Ordering::ReportOn(Moment now, crdt::PartitionKey partition,

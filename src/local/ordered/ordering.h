@@ -52,7 +52,7 @@ class Ordering final : public Part {
   void OnCall(Moment now, ProcessId from, const OrderCall& call);
   void OnCall(Moment now, ProcessId from, VoteCall call);
   void OnCall(Moment now, ProcessId from, BarrierCall call);
-  void OnDecided(Decided notice);
+  void OnDecided(const Decided& notice);
   // Makes the reads that OnCall will make.
   void Rehearse(const VoteCall& call) { voter_.Rehearse(call); }
   // Returns what this replica adds to a command that it forwards, if that can be of use.

@@ -40,29 +40,19 @@ PartitionVote DecodeVote(ByteView stored) {
 
 crdt::SeenVector DotsOfVote(const PartitionVote& vote) {
   crdt::SeenVector dots;
-  for (const crdt::RowUpdate& update : vote.rows) {
-    for (const crdt::Version& version : update.row.versions) dots.Add(version.dot);
-    for (const crdt::Dot& dot : update.listed) dots.Add(dot);
+  for (const crdt::EncodedRow row : vote.rows) {
+    for (const crdt::StampedDot& one : row.dots()) dots.Add(one.dot);
   }
   return dots;
 }
 
-// Returns about the size of the vote's encoding, so that large values need not move as it grows.
-std::size_t RoomFor(const PartitionVote& vote) {
-  std::size_t bytes = kUsualBytes;
-  for (const crdt::RowUpdate& update : vote.rows) {
-    bytes += kUsualBytes + update.key.key.size() + update.key.element.size();
-    for (const crdt::Version& version : update.row.versions)
-      bytes += version.value ? version.value->size() : 0;
-  }
-  return bytes;
-}
-
 std::map<crdt::RowKey, crdt::SeenVector> MarksOfVote(const PartitionVote& vote) {
   std::map<crdt::RowKey, crdt::SeenVector> marks;
-  for (const crdt::RowUpdate& update : vote.rows) {
-    const std::optional<crdt::Kind> kind = crdt::KindOfLife(update.key.element);
+  for (const crdt::EncodedRow row : vote.rows) {
+    if (!row.has_element()) continue;
+    const std::optional<crdt::Kind> kind = crdt::KindOfLife(row.ReadName().element);
     if (!kind || !crdt::HasFields(*kind)) continue;
+    const crdt::RowUpdate update = row.Decode();
     crdt::SeenVector deleted = crdt::HeaderOf(update.row).deleted;
     if (!deleted.empty()) marks.emplace(update.key, std::move(deleted));
   }
@@ -98,7 +88,7 @@ void PartitionVoter::Store(crdt::PartitionKey partition, Record& record) {
   record.stored_in = turn_.Open();
   ++changes_;
   Bytes stored;
-  stored.reserve(RoomFor(record.vote));
+  stored.reserve(kUsualBytes + record.vote.rows.bytes().size());
   stored.push_back(static_cast<char>(kPartitionVoteVersion));
   EncodeTo(stored, record.vote);
   if (!record.vote.chain.empty()) EncodeTo(stored, record.vote.chain);
@@ -108,7 +98,7 @@ void PartitionVoter::Store(crdt::PartitionKey partition, Record& record) {
 
 void PartitionVoter::ShedRows(Record& record) {
   record.has_rows_on_disk = true;
-  record.vote.rows = std::vector<crdt::RowUpdate>();
+  record.vote.rows = {};
 }
 
 // Until then, a read of the disk could return the vote before.
@@ -176,7 +166,7 @@ bool PartitionVoter::MustApply(crdt::PartitionKey partition, const Record& recor
 void PartitionVoter::Rehearse(const VoteCall& call) {
   const Record* const record = records_.Find(call.partition);
   if (record == nullptr || !MustApply(call.partition, *record, call.vote)) return;
-  for (const crdt::RowUpdate& update : record->vote.rows) replica_.RehearseApply(update.key);
+  replica_.RehearseApply(record->vote.rows);
 }
 
 // A row that cannot be applied is damaged here, and the audit brings it.
@@ -190,10 +180,9 @@ void PartitionVoter::Cast(Moment now, crdt::PartitionKey partition, Record& reco
   const std::uint64_t changes = log.changes();
   bool is_kept = true;
   if (MustApply(partition, record, vote)) {
-    for (crdt::RowUpdate& row : WholeVote(partition, record).rows) {
-      const bool is_inside =
-          ring_.PartitionOfToken(row.key.placement, row.key.token()) == partition;
-      is_kept = replica_.Apply(std::move(row)) && is_inside && is_kept;
+    for (const crdt::EncodedRow row : WholeVote(partition, record).rows) {
+      const bool is_inside = ring_.PartitionOfToken(row.placement(), row.token()) == partition;
+      is_kept = replica_.Apply(row) && is_inside && is_kept;
     }
   }
   // The vote that is replaced lives on as rows if it has won, and leaves no trace otherwise.
@@ -218,7 +207,8 @@ void PartitionVoter::Index(Moment now, crdt::PartitionKey partition, Record& rec
   record.dots = DotsOfVote(vote);
   record.marks = MarksOfVote(vote);
   // A large vote counts as a later one, so that it is not taken for an orphan while it is decided.
-  record.cast_at = now.monotonic + ExtraTimeForBatch(vote.rows);
+  record.cast_at =
+      now.monotonic + ExtraTimeForBatch(vote.rows.size(), vote.rows.ApproximateBytes());
   if (!vote.chain.name) return replica_.open_votes().Close(partition);
   replica_.open_votes().Open(now.monotonic, partition, *vote.chain.name, record.dots, vote.rows);
   PartitionLog& log = replica_.log();
@@ -291,9 +281,8 @@ bool PartitionVoter::NeedsSync(const VoteCall& call) const {
   const bool is_batch = call.kind == VoteCall::Kind::kOffer ||
                         (call.kind == VoteCall::Kind::kAccept && call.vote.number != 0);
   if (!is_batch || call.vote.rows.empty()) return true;
-  return std::ranges::any_of(call.vote.rows, [&](const crdt::RowUpdate& update) {
-    return ring_.topology().Syncs(update.key.space);
-  });
+  return std::ranges::any_of(
+      call.vote.rows, [&](crdt::EncodedRow row) { return ring_.topology().Syncs(row.space()); });
 }
 
 std::optional<BarrierCall> PartitionVoter::Answer(Moment now, const BarrierCall& call) {

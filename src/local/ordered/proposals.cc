@@ -77,10 +77,8 @@ Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
          Duration(static_cast<Duration::rep>(mixed % static_cast<std::uint64_t>(spread.count())));
 }
 
-Duration ExtraTimeForBatch(const std::vector<crdt::RowUpdate>& rows) {
-  std::size_t bytes = 0;
-  for (const crdt::RowUpdate& update : rows) bytes += update.ApproximateBytes();
-  const std::size_t counted = rows.size() > kRowsOfAUsualBatchMax ? rows.size() : 0;
+Duration ExtraTimeForBatch(std::size_t rows, std::size_t bytes) {
+  const std::size_t counted = rows > kRowsOfAUsualBatchMax ? rows : 0;
   return std::max(ExtraTimeFor(bytes),
                   kTimeOfARowInALargeBatch * static_cast<Duration::rep>(counted));
 }

@@ -36,7 +36,7 @@ Duration PauseOf(const OrderBallot& ballot, unsigned rounds);
 // How long this node leaves an open vote to its proposer. Voters differ, so that one acts first.
 Duration OrphanPatience(const topology::Ring& ring, Duration least);
 
-// Returns how much longer than usual the replicas may take to vote on these rows and to apply them.
-Duration ExtraTimeForBatch(const std::vector<crdt::RowUpdate>& rows);
+// Returns how much longer than usual the replicas may take to vote on such rows and to apply them.
+Duration ExtraTimeForBatch(std::size_t rows, std::size_t bytes);
 
 }  // namespace meridian::local

@@ -263,7 +263,7 @@ void Sequencer::OnPromise(VoteCall promise) {
 
 // The first takeover of a partition writes what the proposers of format 2 have left open.
 std::vector<crdt::RowUpdate> Sequencer::TakeRowsToRecover() {
-  std::vector<crdt::RowUpdate> rows = std::move(highest_.rows);
+  std::vector<crdt::RowUpdate> rows = std::exchange(highest_.rows, {}).Decode();
   for (auto& [slot, vote] : std::exchange(slot_votes_, {})) {
     if (!highest_.IsCast()) std::ranges::move(vote.rows, std::back_inserter(rows));
   }
@@ -295,7 +295,9 @@ void Sequencer::CountVote(Moment now, NodeId from) {
 
 // Giving a large batch up would only make a takeover send and write it again.
 void Sequencer::AllowTimeForRows(Moment now) {
-  const Duration extra = ExtraTimeForBatch(rows_);
+  std::size_t bytes = 0;
+  for (const crdt::RowUpdate& update : rows_) bytes += update.ApproximateBytes();
+  const Duration extra = ExtraTimeForBatch(rows_.size(), bytes);
   if (extra == Duration{}) return;
   slow_until_ = now.monotonic + extra;
   patient_until_ = std::max(patient_until_, slow_until_);
@@ -304,6 +306,7 @@ void Sequencer::AllowTimeForRows(Moment now) {
 
 void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name) {
   rows_ = std::move(rows);
+  encoded_ = crdt::EncodedRows(rows_);
   AllowTimeForRows(now);
   name_ = name;
   ++number_;
@@ -313,7 +316,7 @@ void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optiona
 
 VoteCall Sequencer::CallForVote(Moment now) {
   VoteChain chain{name_, decided_, receipts_.ForVote(now.monotonic)};
-  PartitionVote vote{ballot_, ballot_, number_ - 1, rows_, std::move(chain)};
+  PartitionVote vote{ballot_, ballot_, number_ - 1, encoded_, std::move(chain)};
   return {VoteCall::Kind::kAccept, partition_, ballot_, round_id_, std::move(vote)};
 }
 
@@ -420,6 +423,7 @@ void Sequencer::EndRun(Moment now, std::vector<crdt::RowUpdate> rows) {
   }
   if (quorums_.is_alone && new_receipts_.empty()) {
     rows_ = std::move(rows);
+    if (context_.ring.LeavesRegion(partition_.placement)) encoded_ = crdt::EncodedRows(rows_);
     AllowTimeForRows(now);
     return Write(now);
   }
@@ -455,43 +459,43 @@ void Sequencer::GiveUpParked() {
     context_.Fail(item.work, BatchStatus::kNotReady);
 }
 
-bool Sequencer::Syncs(const std::vector<crdt::RowUpdate>& rows) const {
-  return std::ranges::any_of(rows, [&](const crdt::RowUpdate& update) {
+bool Sequencer::SyncsRows() const {
+  return std::ranges::any_of(rows_, [&](const crdt::RowUpdate& update) {
     return context_.ring.topology().Syncs(update.key.space);
   });
 }
 
 // An actor mints only while it holds all that it has minted (rule 2).
-bool Sequencer::Apply(std::vector<crdt::RowUpdate> rows, bool waits_for_sync) {
-  const bool leaves_region = context_.ring.LeavesRegion(partition_.placement);
-  const auto is_new = [&](const crdt::Version& version) {
-    return !log().Seen(partition_).Contains(version.dot);
-  };
-  bool is_kept = true;
-  for (crdt::RowUpdate& update : rows) {
+bool Sequencer::Apply(bool waits_for_sync) {
+  crdt::EncodedRows fed = std::exchange(encoded_, {});
+  if (!context_.ring.LeavesRegion(partition_.placement)) {
+    fed = {};
+  } else if (!leads_) {
     // Rows that a takeover is the first to write would otherwise wait for the gateways' log reads.
-    if (leaves_region && (leads_ || std::ranges::any_of(update.row.versions, is_new))) {
-      is_kept = context_.replica.Apply(update) && is_kept;
-      const BatchId after = waits_for_sync ? context_.turn.Barrier() : BatchId{};
-      context_.minted.push_back({std::move(update), after});
-    } else {
-      is_kept = context_.replica.Apply(std::move(update)) && is_kept;
-    }
+    const auto is_new = [&](const crdt::StampedDot& version) {
+      return !log().Seen(partition_).Contains(version.dot);
+    };
+    fed =
+        fed.Only([&](crdt::EncodedRow row) { return std::ranges::any_of(row.versions(), is_new); });
   }
+  bool is_kept = true;
+  for (crdt::RowUpdate& update : std::exchange(rows_, {}))
+    is_kept = context_.replica.Apply(std::move(update)) && is_kept;
+  if (!fed.empty())
+    context_.minted.push_back(
+        {std::move(fed), waits_for_sync ? context_.turn.Barrier() : BatchId{}});
   if (!is_kept) context_.replica.minter().EndOrdered(partition_);
   return is_kept;
 }
 
 // The votes keep the rows safe, so they need no sync of their own.
 void Sequencer::Announce() {
-  Decided notice{partition_, name_.value().actor, std::exchange(rows_, {})};
-  const Bytes message = Pack(notice);
+  const Bytes message = Pack(Decided{partition_, name_.value().actor, encoded_});
   for (const NodeId node : writers().waiting()) {
     if (node != self()) context_.turn.SendUnhurried(context_.ring.Process(node), message);
   }
   const Turn::LazyWrites lazy(context_.turn);
-  const bool is_durable = Syncs(notice.rows);
-  const bool is_kept = Apply(std::move(notice.rows), !is_durable);
+  const bool is_kept = Apply(!SyncsRows());
   Answer();
   if (!is_kept) StopLeading(Reason::kFailure);
 }
@@ -505,11 +509,13 @@ void Sequencer::Write(Moment now) {
   if (!leads_) turn.prefetches().AllowBlocking();  // Another sequencer has run this batch.
   write_id_ = context_.replica.minter().NewMessageId();
   // It has no deadline, because new orders keep the round going, and each repeat would be too late.
-  Replicate message{write_id_, std::exchange(rows_, {}), {}};
-  round_.Begin(now.monotonic, writers(), PackFor(writers(), self(), message),
-               VoterRound::Audience::kAll, context_.orders.size());
-  const bool syncs = Syncs(message.rows);
-  if (!Apply(std::move(message.rows), true)) {
+  Bytes message = PackFor(writers(), self(), Replicate{write_id_, encoded_, {}});
+  // A replica that acknowledged a message without the rows would count as their holder.
+  MERIDIAN_CHECK(message.empty() || encoded_.size() == rows_.size());
+  round_.Begin(now.monotonic, writers(), std::move(message), VoterRound::Audience::kAll,
+               context_.orders.size());
+  const bool syncs = SyncsRows();
+  if (!Apply(true)) {
     has_caught_up_ = false;
     return;
   }
@@ -576,6 +582,7 @@ void Sequencer::PutBatchBack() {
   ResumePostponed();
   batch_.clear();
   rows_.clear();
+  encoded_ = {};
   offer_ = {};
 }
 

@@ -211,9 +211,9 @@ class Sequencer {
   // These two apply the rows. The first answers at once, and the second once a majority has them.
   void Announce();
   void Write(Moment now);
-  // Returns false if a row could not be applied.
-  bool Apply(std::vector<crdt::RowUpdate> rows, bool waits_for_sync);
-  bool Syncs(const std::vector<crdt::RowUpdate>& rows) const;
+  // Applies and drops the rows of the batch. Returns false if one could not be applied.
+  bool Apply(bool waits_for_sync);
+  bool SyncsRows() const;
   void Answer();
 
   void OnOutbid(Moment now, OrderBallot promised);
@@ -260,6 +260,7 @@ class Sequencer {
   PartitionVote highest_;                      // of the promises
   std::map<std::uint16_t, SlotVote> slot_votes_;
   std::vector<crdt::RowUpdate> rows_;  // that are voted on, or written
+  crdt::EncodedRows encoded_;          // These are the same, unless no other process gets them.
   std::optional<crdt::Dot> name_;      // of the vote
   crdt::Context decided_;
   Receipts receipts_;

@@ -23,16 +23,16 @@ void ReadRepair::Later(Instant now, const crdt::RowKey& key, const crdt::Row& ro
 
 void ReadRepair::Tick(Instant now) {
   if (now < NextDeadline()) return;
-  for (Repair& repair : std::exchange(queue_, {})) {
+  for (const Repair& repair : std::exchange(queue_, {})) {
     Replicate message;  // id 0: no ack is wanted
-    message.rows.push_back(std::move(repair.update));
+    message.rows.Add(repair.update);
     const Bytes body = Pack(message);
     for (const NodeId node : repair.stale) {
       ++counters_.repaired;
-      const auto rehearse = [&] { replica_.RehearseApply(message.rows.front().key); };
+      const auto rehearse = [&] { replica_.RehearseApply(repair.update.key); };
       if (node.value == ring_.self().number && ReadGate().Try(turn_, rehearse)) {
         // On a full disk the row stays as it is, until catch-up finds it again.
-        if (replica_.TakesCopies()) replica_.Apply(message.rows.front());
+        if (replica_.TakesCopies()) replica_.Apply(repair.update);
       } else {
         turn_.Send(ring_.Process(node), body);
       }

@@ -23,7 +23,7 @@ OpenVotes::TokenRange OpenVotes::TokenRange::Between(ByteView from, ByteView to)
 }
 
 void OpenVotes::Open(Instant now, crdt::PartitionKey partition, const crdt::Dot& name,
-                     const crdt::SeenVector& dots, const std::vector<crdt::RowUpdate>& rows) {
+                     const crdt::SeenVector& dots, const crdt::EncodedRows& rows) {
   Vote& vote = votes_.FindOrAdd(partition);
   if (vote.serial != 0 && vote.name == name) return;
   vote.name = name;
@@ -32,7 +32,7 @@ void OpenVotes::Open(Instant now, crdt::PartitionKey partition, const crdt::Dot&
   vote.dots = dots;
   vote.is_awaited = false;
   vote.tokens.clear();
-  for (const crdt::RowUpdate& update : rows) vote.tokens.push_back(update.key.token());
+  for (const crdt::EncodedRow row : rows) vote.tokens.push_back(row.token());
   std::ranges::sort(vote.tokens);
 }
 

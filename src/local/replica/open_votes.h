@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/read_gate.h"
+#include "crdt/encoded_rows.h"
 #include "crdt/partition_map.h"
 #include "local/replica/partition_log.h"
 
@@ -36,7 +37,7 @@ class OpenVotes {
 
   // Replaces the partition's vote. One with the same name stays the same vote for its readers.
   void Open(Instant now, crdt::PartitionKey partition, const crdt::Dot& name,
-            const crdt::SeenVector& dots, const std::vector<crdt::RowUpdate>& rows);
+            const crdt::SeenVector& dots, const crdt::EncodedRows& rows);
   void Close(crdt::PartitionKey partition);
   // Returns the dots of the partition's open vote, or null.
   const crdt::SeenVector* DotsOf(crdt::PartitionKey partition) const;

@@ -78,8 +78,11 @@ void Replica::RehearseRead(const crdt::RowKey& key) {
   Look(crdt::StorageKey(key), scratch);
 }
 
-void Replica::RehearseApply(const crdt::RowKey& key) {
-  const Bytes storage_key = crdt::StorageKey(key);
+void Replica::RehearseApply(const crdt::EncodedRows& rows) {
+  for (const crdt::EncodedRow row : rows) RehearseApplyAt(row.StorageKey());
+}
+
+void Replica::RehearseApplyAt(const Bytes& storage_key) {
   crdt::Row scratch;
   Look(storage_key, scratch);
   RehearseFollowers(storage_key);
@@ -191,8 +194,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   return true;
 }
 
-bool Replica::Apply(crdt::RowUpdate update, const crdt::Row* scanned) {
-  const Token token = update.key.token();
+bool Replica::ApplyAt(Token token, crdt::RowUpdate&& update, const crdt::Row* scanned) {
   const crdt::PartitionKey partition = ring_.PartitionOfToken(update.key.placement, token);
   // What is still kept of a partition that is given up only leaves.
   if (!log_.Holds(partition) || !ring_.IsWritten(partition, {ring_.self().number})) {

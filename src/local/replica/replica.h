@@ -23,7 +23,7 @@
 
 #include "base/disk_room.h"
 #include "base/read_gate.h"
-#include "crdt/row_update.h"
+#include "crdt/encoded_rows.h"
 #include "local/replica/counter_sums.h"
 #include "local/replica/dirty_filter.h"
 #include "local/replica/key_index.h"
@@ -107,7 +107,8 @@ class Replica {
 
   // For rehearsals (base/turn.h). Each makes the reads that the named step will make.
   void RehearseRead(const crdt::RowKey& key);
-  void RehearseApply(const crdt::RowKey& key);
+  void RehearseApply(const crdt::RowKey& key) { RehearseApplyAt(crdt::StorageKey(key)); }
+  void RehearseApply(const crdt::EncodedRows& rows);
   // These two are about other rows: those that follow a change of this one, and its key's header.
   void RehearseFollowers(ByteView storage_key);
   void RehearseHeader(ByteView storage_key);
@@ -125,7 +126,11 @@ class Replica {
   // does not hold the row's partition, or its copy cannot be read until the audit has put it right.
   // `scanned` is what a scan has just found under this key. The row is then not looked up, and does
   // not displace those of clients from the cache.
-  bool Apply(crdt::RowUpdate update, const crdt::Row* scanned = nullptr);
+  bool Apply(crdt::RowUpdate update, const crdt::Row* scanned = nullptr) {
+    const Token token = update.key.token();
+    return ApplyAt(token, std::move(update), scanned);
+  }
+  bool Apply(crdt::EncodedRow row) { return ApplyAt(row.token(), row.Decode(), nullptr); }
   // The same for a caller that has just looked at what is stored under this key.
   void ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpdate update, Token token,
                  bool caches = true);
@@ -206,6 +211,8 @@ class Replica {
  private:
   // Few commands get this far.
   [[gnu::noinline]] bool IsToHold(crdt::PartitionKey key) const;
+  void RehearseApplyAt(const Bytes& storage_key);
+  bool ApplyAt(Token token, crdt::RowUpdate&& update, const crdt::Row* scanned);
   void TellOfChange(const Bytes& storage_key) const {
     if (on_change_) on_change_(storage_key);
     if (on_change_in_move_) on_change_in_move_(storage_key);

@@ -42,6 +42,10 @@ void DotChecker::SeeAll(const std::vector<crdt::RowUpdate>& rows, ProcessId wher
   for (const crdt::RowUpdate& update : rows) See(update.key, update.row, where);
 }
 
+void DotChecker::SeeAll(const crdt::EncodedRows& rows, ProcessId where) {
+  SeeAll(rows.Decode(), where);
+}
+
 void DotChecker::OnSent(const Message& message) {
   if (auto ring = local::UnpackRingMessage(message.body)) {
     ring->Visit([&](const auto& body) {

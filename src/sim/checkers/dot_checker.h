@@ -11,8 +11,8 @@
 #include <set>
 #include <utility>
 
+#include "crdt/encoded_rows.h"
 #include "crdt/partition_key.h"
-#include "crdt/row_update.h"
 #include "sim/checkers/violations.h"
 #include "sim/world/observer.h"
 
@@ -41,6 +41,7 @@ class DotChecker final : public Observer {
   using Named = std::pair<crdt::PartitionKey, crdt::Dot>;
   void See(const crdt::RowKey& key, const crdt::Row& row, ProcessId where);
   void SeeAll(const std::vector<crdt::RowUpdate>& rows, ProcessId where);
+  void SeeAll(const crdt::EncodedRows& rows, ProcessId where);
 
   const unsigned partition_bits_;
   Violations& violations_;

@@ -88,17 +88,16 @@ void TwinChecker::OnSent(const Message& message) {
       }
     }
   };
-  const auto see_all = [&](const auto& sent) {
-    if (!sent) return;
-    for (const crdt::RowUpdate& one : sent->rows) {
+  const auto see_all = [&](const std::vector<crdt::RowUpdate>& rows) {
+    for (const crdt::RowUpdate& one : rows) {
       const Bytes storage_key = crdt::StorageKey(one.key);
       See(storage_key, one.row);
       note_kept(one, rows_[storage_key]);
     }
   };
-  see_all(UnpackIf<local::Replicate>(message.body));
-  see_all(UnpackIf<local::KeepHint>(message.body));
-  see_all(UnpackIf<local::FeedRows>(message.body));
+  if (const auto sent = UnpackIf<local::Replicate>(message.body)) see_all(sent->rows.Decode());
+  if (const auto sent = UnpackIf<local::KeepHint>(message.body)) see_all(sent->rows);
+  if (const auto sent = UnpackIf<local::FeedRows>(message.body)) see_all(sent->rows.Decode());
 }
 
 void TwinChecker::OnApplied(const WriteBatch& batch) {

@@ -30,7 +30,8 @@ namespace meridian::sim {
 Bytes ListWhatTheContextCovers(const Bytes& body) {
   std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate) return body;
-  for (crdt::RowUpdate& update : replicate->rows) {
+  std::vector<crdt::RowUpdate> rows = replicate->rows.Decode();
+  for (crdt::RowUpdate& update : rows) {
     for (const crdt::Dot& entry : update.row.context.entries()) {
       if (crdt::IsClosing(entry)) continue;
       for (std::uint64_t sequence = 1; sequence <= entry.sequence; ++sequence) {
@@ -39,23 +40,26 @@ Bytes ListWhatTheContextCovers(const Bytes& body) {
       }
     }
   }
+  replicate->rows = crdt::EncodedRows(rows);
   return local::Pack(*replicate);
 }
 
 Bytes LoseRows(const Bytes& body) {
   std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate || replicate->id == 0) return body;
-  replicate->rows.clear();
+  replicate->rows = {};
   return local::Pack(*replicate);
 }
 
 Bytes DropVersions(const Bytes& body) {
   std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate || HashOf(body) % 8 != 0) return body;
-  for (crdt::RowUpdate& update : replicate->rows) {
+  std::vector<crdt::RowUpdate> rows = replicate->rows.Decode();
+  for (crdt::RowUpdate& update : rows) {
     for (const crdt::Version& version : update.row.versions) update.listed.push_back(version.dot);
     update.row.versions.clear();
   }
+  replicate->rows = crdt::EncodedRows(rows);
   return local::Pack(*replicate);
 }
 
@@ -90,9 +94,9 @@ Bytes AckAll(const Bytes& body) {
 Bytes DropWhatMoves(const Message& message, const topology::Ring& ring) {
   std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(message.body);
   if (!replicate || replicate->id == 0 || !ring.IsKnown()) return message.body;
-  std::erase_if(replicate->rows, [&](const crdt::RowUpdate& update) {
-    return ring.GainsPartition(ring.PartitionOfToken(update.key.placement, update.key.token()),
-                               {message.to.number});
+  replicate->rows = replicate->rows.Only([&](crdt::EncodedRow row) {
+    return !ring.GainsPartition(ring.PartitionOfToken(row.placement(), row.token()),
+                                {message.to.number});
   });
   return local::Pack(*replicate);
 }
@@ -235,7 +239,7 @@ Bytes HideSeen(const Bytes& body) {
 void SumAsNewCells(const Bytes& body, const local::Replica& replica) {
   const std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate) return;
-  for (const crdt::RowUpdate& update : replicate->rows) {
+  for (const crdt::RowUpdate& update : replicate->rows.Decode()) {
     const_cast<local::CounterSums&>(replica.sums())
         .OnChange(crdt::StorageKey(update.key), {}, update.row);
   }
@@ -252,7 +256,7 @@ void UnlistFirstCells(const local::Replica& replica) {
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica) {
   const std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate) return;
-  for (const crdt::RowUpdate& update : replicate->rows) {
+  for (const crdt::RowUpdate& update : replicate->rows.Decode()) {
     const_cast<local::KeyIndex&>(replica.keys())
         .OnChange(crdt::StorageKey(update.key), {}, update.row);
   }

@@ -94,10 +94,10 @@ void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
     turn_.Send(gateway,
                local::Pack(local::Trimmed{read.id, std::move(slice.trimmed), ring_.self()}));
   }
-  turn_.Send(
-      gateway,
-      local::Pack(local::LogRows{read.id, std::move(slice.rows), slice.dangling, slice.more}),
-      turn_.Barrier());
+  turn_.Send(gateway,
+             local::Pack(local::LogRows{read.id, crdt::EncodedRows(slice.rows), slice.dangling,
+                                        slice.more}),
+             turn_.Barrier());
 }
 
 std::vector<ProcessId> GatewayFeed::StandingOrders(Moment now) {
@@ -109,7 +109,7 @@ std::vector<ProcessId> GatewayFeed::StandingOrders(Moment now) {
   return gateways;
 }
 
-void GatewayFeed::Push(Moment now, std::vector<local::PutCoordinator::Minted> minted) {
+void GatewayFeed::Push(Moment now, const std::vector<local::PutCoordinator::Minted>& minted) {
   if (minted.empty()) return;
   const std::vector<ProcessId> gateways = StandingOrders(now);
   if (gateways.empty()) return;
@@ -118,12 +118,13 @@ void GatewayFeed::Push(Moment now, std::vector<local::PutCoordinator::Minted> mi
     BatchId after;
   };
   std::vector<Share> shares(gateways.size());
-  for (local::PutCoordinator::Minted& row : minted) {
-    const crdt::PartitionKey key =
-        ring_.PartitionOfToken(row.update.key.placement, row.update.key.token());
-    Share& share = shares[key.partition.value % gateways.size()];
-    share.after = std::max(share.after, row.batch);
-    share.rows.rows.push_back(std::move(row.update));
+  for (const auto& [rows, batch] : minted) {
+    for (const crdt::EncodedRow row : rows) {
+      const crdt::PartitionKey key = ring_.PartitionOfToken(row.placement(), row.token());
+      Share& share = shares[key.partition.value % gateways.size()];
+      share.after = std::max(share.after, batch);
+      share.rows.rows.Add(row);
+    }
   }
   for (std::size_t i = 0; i < gateways.size(); ++i) {
     if (shares[i].rows.rows.empty()) continue;

@@ -39,7 +39,7 @@ class GatewayFeed {
   void OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order,
                const News& news = {{}, {}, {}, false});
   void OnLogRead(ProcessId gateway, const local::LogRead& read);
-  void Push(Moment now, std::vector<local::PutCoordinator::Minted> minted);
+  void Push(Moment now, const std::vector<local::PutCoordinator::Minted>& minted);
 
   std::uint64_t dangling() const { return dangling_; }
 

@@ -12,8 +12,8 @@
 
 #include "base/codec.h"
 #include "base/tagged.h"
+#include "crdt/encoded_rows.h"
 #include "crdt/partition_key.h"
-#include "crdt/row_update.h"
 #include "local/messages/collection_messages.h"
 #include "local/messages/feed_messages.h"
 #include "local/messages/fill_messages.h"
@@ -30,7 +30,7 @@ struct Batch {
 
   std::uint64_t boot_id = 0;  // of the sending gateway process: numbers start anew after a restart
   std::uint64_t number = 0;   // from 1
-  std::vector<crdt::RowUpdate> rows;
+  crdt::EncodedRows rows;
 
   template <class Archive>
   void serialize(Archive& archive) {

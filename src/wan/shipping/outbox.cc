@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 
 #include "base/check.h"
 
@@ -24,19 +25,16 @@ constexpr std::size_t kLargeLive = 1;
 constexpr std::size_t kCatchUp = 2;
 constexpr std::array<std::size_t, kAllPriorities.size()> kLineOf{kLive, kCatchUp, 3, 4};
 
-// The dots that a region holds once it has applied the row.
-crdt::SeenVector DotsOf(const crdt::RowUpdate& update) {
-  crdt::SeenVector dots;
-  for (const crdt::Version& version : update.row.versions) dots.Add(version.dot);
-  for (const crdt::Dot& dot : update.listed) dots.Add(dot);
-  return dots;
+// A region holds these dots once it has applied the row.
+void AddDots(crdt::EncodedRow row, crdt::SeenVector& dots) {
+  for (const crdt::StampedDot& one : row.dots()) dots.Add(one.dot);
 }
 
-const crdt::SeenVector& Find(const std::map<crdt::PartitionKey, crdt::SeenVector>& vectors,
+const crdt::SeenVector& Find(const crdt::PartitionMap<crdt::SeenVector>& vectors,
                              crdt::PartitionKey key) {
   static const crdt::SeenVector kNothing;
-  const auto at = vectors.find(key);
-  return at == vectors.end() ? kNothing : at->second;
+  const crdt::SeenVector* const found = vectors.Find(key);
+  return found == nullptr ? kNothing : *found;
 }
 
 // A count that wrapped around would close its window for ever.
@@ -49,13 +47,13 @@ void Deduct(std::size_t& count, std::size_t bytes) {
 
 void Outbox::Believe(crdt::PartitionKey partition, const crdt::SeenVector& held,
                      const crdt::SeenVector& denied) {
-  crdt::SeenVector& ours = held_[partition];
+  crdt::SeenVector& ours = held_.FindOrAdd(partition);
   ours.Merge(held);
   if (!denied.empty()) ours = ours.Without(denied);
 }
 
 std::size_t Outbox::LineOf(const OutgoingRow& row, Priority priority) const {
-  const bool is_large = row.update.ApproximateBytes() > options_.piece_bytes;
+  const bool is_large = row.row.ApproximateBytes() > options_.piece_bytes;
   return priority == Priority::kLive && is_large ? kLargeLive
                                                  : kLineOf[static_cast<std::size_t>(priority)];
 }
@@ -63,33 +61,31 @@ std::size_t Outbox::LineOf(const OutgoingRow& row, Priority priority) const {
 // More is written than the link carries, or it was down: who comes now would wait behind all of it.
 // What one batch carries is soon gone, and may stay.
 void Outbox::LeaveLateOnesToTheLog(Line& line) {
-  while (IsFull(line) && now_ > line.pending.front().since + options_.live_wait_max) {
-    const OutgoingRow& row = line.pending.front().row;
-    NotOnWay(row);
-    Deduct(line.pending_bytes, row.update.ApproximateBytes());
-    line.pending.pop_front();
+  while (IsFull(line) && now_ > line.pending.FrontSince() + options_.live_wait_max) {
+    NotOnWay(line.pending.Front());
+    line.pending.Pop();
   }
 }
 
-bool Outbox::Offer(OutgoingRow row, Priority priority) {
-  const crdt::SeenVector dots = DotsOf(row.update);
+bool Outbox::Offer(const OutgoingRow& row, Priority priority) {
   if (Rests(row.partition)) return false;
+  crdt::SeenVector& on_way = on_way_.FindOrAdd(row.partition);
   // An audit knows better than we do what is held there.
-  const bool is_repair = priority == Priority::kRepair;
-  const crdt::SeenVector lacking =
-      is_repair ? dots.Without(OnWay(row.partition)) : Missing(row.partition, dots);
-  if (lacking.empty()) return true;
-  const std::size_t bytes = row.update.ApproximateBytes();
+  const auto is_lacking = [&](const crdt::StampedDot& one) {
+    return !on_way.Contains(one.dot) &&
+           (priority == Priority::kRepair || !Holds(row.partition, one.dot));
+  };
+  if (std::ranges::none_of(row.row.dots(), is_lacking)) return true;
+  const std::size_t bytes = row.row.ApproximateBytes();
   ++offered_rows_;
   offered_bytes_ += bytes;
   Line& line = lines_[LineOf(row, priority)];
   if (priority == Priority::kLive) LeaveLateOnesToTheLog(line);
-  if (line.pending_bytes + bytes > options_.pending_bytes_max && !line.pending.empty()) {
+  if (line.pending.bytes() + bytes > options_.pending_bytes_max && !line.pending.empty()) {
     return false;
   }
-  on_way_[row.partition].Merge(dots);
-  line.pending_bytes += bytes;
-  line.pending.push_back({std::move(row), now_});
+  AddDots(row.row, on_way);
+  line.pending.Push(row, now_);
   return true;
 }
 
@@ -138,13 +134,13 @@ bool Outbox::HoldsAll(crdt::PartitionKey partition, const crdt::SeenVector& dots
 
 bool Outbox::HasRoom(Priority priority) const {
   const Line& line = lines_[kLineOf[static_cast<std::size_t>(priority)]];
-  return line.pending_bytes < options_.pending_bytes_max / 2;
+  return line.pending.bytes() < options_.pending_bytes_max / 2;
 }
 
 std::size_t Outbox::pending_bytes() const {
   return std::accumulate(
       lines_.begin(), lines_.end(), std::size_t{0},
-      [](std::size_t bytes, const Line& line) { return bytes + line.pending_bytes; });
+      [](std::size_t bytes, const Line& line) { return bytes + line.pending.bytes(); });
 }
 
 std::size_t Outbox::in_flight_bytes() const {
@@ -159,14 +155,14 @@ std::size_t Outbox::waiting_bytes() const {
 
 std::size_t Outbox::waiting_bytes(Priority priority) const {
   const auto of = [this](std::size_t line) {
-    return lines_[line].pending_bytes + lines_[line].in_flight_bytes + lines_[line].page_bytes;
+    return lines_[line].pending.bytes() + lines_[line].in_flight_bytes + lines_[line].page_bytes;
   };
   return of(kLineOf[static_cast<std::size_t>(priority)]) +
          (priority == Priority::kLive ? of(kLargeLive) : 0);
 }
 
 bool Outbox::IsFull(const Line& line) const {
-  return line.pending_bytes >= options_.batch_bytes;
+  return line.pending.bytes() >= options_.batch_bytes;
 }
 
 // Whether another batch may be under way.
@@ -217,7 +213,7 @@ Outbox::Parcel Outbox::SendFrom(Instant now, std::size_t of, std::size_t room) {
   if (!line.unsent.empty()) return Send(now, line.unsent.front(), room);
   MERIDIAN_CHECK(IsOpen(line));  // Nothing new leaves beyond the window and the credit.
   if (now < PageDueAt(line) ||
-      (now >= RowsDueAt(line) && line.pending.front().since <= line.pages.front().since)) {
+      (now >= RowsDueAt(line) && line.pending.FrontSince() <= line.pages.front().since)) {
     return Send(now, BeginBatch(now, of, room), room);
   }
   Parcel parcel = SendPage(line, room);
@@ -255,29 +251,28 @@ Outbox::Parcel Outbox::SendPage(Line& line, std::size_t room) {
 // Takes what is pending into flight: rows that fit one message, or one that travels in pieces.
 std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) {
   Line& line = lines_[of];
-  MERIDIAN_CHECK(!line.pending.empty() && !Rests(line.pending.front().row.partition));
+  MERIDIAN_CHECK(!line.pending.empty() && !Rests(line.pending.Front().partition));
   const std::size_t limit = std::min(options_.batch_bytes, std::max(room, kParcelBytesMin));
-  InFlight flight{of, {}};
+  InFlight flight{of};
   // A number that was set must not show there with the increments that it has replaced.
-  const auto ends_key = [&](const crdt::RowUpdate& next) {
-    const crdt::RowKey& last = flight.rows.back().update.key;
-    return next.key.space == last.space && next.key.key == last.key &&
+  const auto ends_key = [&](crdt::EncodedRow next) {
+    const crdt::EncodedRow last = flight.rows[flight.rows.size() - 1];
+    return next.space() == last.space() && next.ReadName().key == last.ReadName().key &&
            flight.bytes + next.ApproximateBytes() <= limit + kRestOfKeyBytesMax;
   };
   do {
-    const std::size_t bytes = line.pending.front().row.update.ApproximateBytes();
-    const bool is_large = bytes > options_.piece_bytes;
+    const auto [partition, row] = line.pending.Front();
+    const bool is_large = row.ApproximateBytes() > options_.piece_bytes;
     if (is_large && !flight.rows.empty()) break;
-    flight.bytes += bytes;
-    flight.rows.push_back(std::move(line.pending.front().row));
-    line.pending.pop_front();
+    flight.bytes += row.ApproximateBytes();
+    flight.rows.Add(row);
+    flight.partitions.push_back(partition);
+    line.pending.Pop();
     if (!is_large) continue;
     flight.packed = Pack(MakeBatch(last_number_ + 1, flight));
     break;
-  } while (!line.pending.empty() &&
-           (flight.bytes < limit || ends_key(line.pending.front().row.update)));
-  Deduct(line.pending_bytes, flight.bytes);
-  MERIDIAN_CHECK(!line.pending.empty() || line.pending_bytes == 0);
+  } while (!line.pending.empty() && (flight.bytes < limit || ends_key(line.pending.Front().row)));
+  MERIDIAN_CHECK(!line.pending.empty() || line.pending.bytes() == 0);
   MERIDIAN_CHECK(flight.packed.empty() || flight.rows.size() == 1);
   line.in_flight_bytes += flight.bytes;
   line.last_batch = now;
@@ -309,10 +304,7 @@ Outbox::Parcel Outbox::SendPiece(std::uint64_t number, InFlight& flight, std::si
 }
 
 Batch Outbox::MakeBatch(std::uint64_t number, const InFlight& flight) const {
-  Batch batch{boot_id_, number, {}};
-  batch.rows.reserve(flight.rows.size());
-  for (const OutgoingRow& row : flight.rows) batch.rows.push_back(row.update);
-  return batch;
+  return {boot_id_, number, flight.rows};
 }
 
 // Patient with a slow link: resending into a full pipe only fills it further.
@@ -376,17 +368,17 @@ void Outbox::WithdrawAll() {
 }
 
 void Outbox::WithdrawLine(std::size_t line) {
-  for (const Pending& pending : lines_[line].pending) NotOnWay(pending.row);
+  lines_[line].pending.ForEach([this](const OutgoingRow& row) { NotOnWay(row); });
   std::erase_if(in_flight_, [&](const auto& entry) {
     if (entry.second.line != line) return false;
-    for (const OutgoingRow& row : entry.second.rows) NotOnWay(row);
+    NotOnWay(entry.second);
     return true;
   });
   lines_[line] = {};
 }
 
 void Outbox::Withdraw(PlacementId placement) {
-  const auto is_its = [&](const OutgoingRow& row) { return row.partition.placement == placement; };
+  const auto is_its = [&](crdt::PartitionKey key) { return key.placement == placement; };
   for (Line& line : lines_) {
     DropPending(line, is_its);
     std::erase_if(line.pages, [&](const Page& page) {
@@ -397,20 +389,19 @@ void Outbox::Withdraw(PlacementId placement) {
   }
   std::erase_if(in_flight_, [&](const auto& entry) {
     const auto& [number, flight] = entry;
-    if (std::ranges::none_of(flight.rows, is_its)) return false;
-    for (const OutgoingRow& row : flight.rows) NotOnWay(row);
+    if (std::ranges::none_of(flight.partitions, is_its)) return false;
+    NotOnWay(flight);
     Deduct(lines_[flight.line].in_flight_bytes, flight.bytes);
     std::erase(lines_[flight.line].unsent, number);
     return true;
   });
-  std::erase_if(held_, [&](const auto& held) { return held.first.placement == placement; });
+  held_.EraseIf([&](const auto& held) { return is_its(held.first); });
 }
 
-void Outbox::DropPending(Line& line, const std::function<bool(const OutgoingRow&)>& is_dropped) {
-  std::erase_if(line.pending, [&](const Pending& pending) {
-    if (!is_dropped(pending.row)) return false;
-    NotOnWay(pending.row);
-    Deduct(line.pending_bytes, pending.row.update.ApproximateBytes());
+void Outbox::DropPending(Line& line, const std::function<bool(crdt::PartitionKey)>& is_dropped) {
+  line.pending.EraseIf([&](const OutgoingRow& row) {
+    if (!is_dropped(row.partition)) return false;
+    NotOnWay(row);
     return true;
   });
 }
@@ -460,34 +451,35 @@ void Outbox::End(Instant now, std::uint64_t number, const std::vector<std::uint3
   Deduct(line.in_flight_bytes, flight.mapped().bytes);
   std::erase(line.unsent, number);
   MERIDIAN_CHECK(!in_flight_.empty() || (in_flight_bytes() == 0 && line.unsent.empty()));
-  std::uint32_t place = 0;
-  for (const OutgoingRow& row : flight.mapped().rows) {
+  std::set<crdt::PartitionKey> refused;
+  for (std::uint32_t place = 0; place < flight.mapped().rows.size(); ++place) {
+    const OutgoingRow row = flight.mapped().At(place);
     NotOnWay(row);
-    if (std::ranges::binary_search(left, place++)) {
-      LetRest(now, row.partition);
-    } else {
-      held_[row.partition].Merge(DotsOf(row.update));
+    if (!std::ranges::binary_search(left, place)) {
+      AddDots(row.row, held_.FindOrAdd(row.partition));
+    } else if (resting_.insert_or_assign(row.partition, now + options_.rest).second) {
+      refused.insert(row.partition);
     }
   }
+  if (refused.empty()) return;
+  // What is pending of these would only come back as well.
+  for (Line& each : lines_)
+    DropPending(each, [&](crdt::PartitionKey key) { return refused.contains(key); });
 }
 
 void Outbox::NotOnWay(const OutgoingRow& row) {
-  crdt::SeenVector& on_way = on_way_[row.partition];
-  on_way = on_way.Without(DotsOf(row.update));
+  crdt::SeenVector& on_way = on_way_.FindOrAdd(row.partition);
+  for (const crdt::StampedDot& one : row.row.dots()) on_way.Remove(one.dot);
 }
 
-// What is pending of it would only come back as well.
-void Outbox::LetRest(Instant now, crdt::PartitionKey partition) {
-  if (!resting_.insert_or_assign(partition, now + options_.rest).second) return;
-  for (Line& line : lines_) {
-    DropPending(line, [&](const OutgoingRow& row) { return row.partition == partition; });
-  }
+void Outbox::NotOnWay(const InFlight& flight) {
+  for (std::size_t place = 0; place < flight.rows.size(); ++place) NotOnWay(flight.At(place));
 }
 
 std::optional<crdt::Stamp> Outbox::OldestStamp(RegionId origin) const {
   std::optional<crdt::Stamp> oldest;
   const auto consider = [&](const OutgoingRow& row) {
-    for (const crdt::Version& version : row.update.row.versions) {
+    for (const crdt::StampedDot& version : row.row.versions()) {
       if (oldest && !(version.stamp < *oldest)) continue;
       if (version.dot.actor.region() == origin && !Holds(row.partition, version.dot)) {
         oldest = version.stamp;
@@ -495,10 +487,10 @@ std::optional<crdt::Stamp> Outbox::OldestStamp(RegionId origin) const {
     }
   };
   // Rows from logs come after fresh ones, so the oldest may be anywhere.
-  for (const auto& [number, flight] : in_flight_) std::ranges::for_each(flight.rows, consider);
-  for (const Line& line : lines_) {
-    for (const Pending& pending : line.pending) consider(pending.row);
+  for (const auto& [number, flight] : in_flight_) {
+    for (std::size_t place = 0; place < flight.rows.size(); ++place) consider(flight.At(place));
   }
+  for (const Line& line : lines_) line.pending.ForEach(consider);
   return oldest;
 }
 

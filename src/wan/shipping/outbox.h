@@ -32,8 +32,10 @@
 #include <vector>
 
 #include "base/time.h"
+#include "crdt/partition_map.h"
 #include "wan/messages/messages.h"
 #include "wan/messages/priority.h"
+#include "wan/shipping/row_queue.h"
 #include "wan/shipping/send_order.h"
 
 namespace meridian::wan {
@@ -48,12 +50,6 @@ struct OutboxOptions {
   Duration rest = std::chrono::seconds(5);           // of a partition that was not stored there
   Duration gather = std::chrono::milliseconds(5);    // between batches that are not full
   Duration resend_after = std::chrono::milliseconds(1500);
-};
-
-// A row to ship, with the partition its dots count in.
-struct OutgoingRow {
-  crdt::PartitionKey partition;
-  crdt::RowUpdate update;
 };
 
 class Outbox {
@@ -80,7 +76,7 @@ class Outbox {
 
   // Queues a row unless all its dots are held or on their way; to repair, also if they are held.
   // False, and it is not queued, when its class is full or the partition rests.
-  bool Offer(OutgoingRow row, Priority priority = Priority::kLive);
+  bool Offer(const OutgoingRow& row, Priority priority = Priority::kLive);
 
   // Queues a page, unless it waits already or its class is full. It travels in
   // fragments where the link has little room.
@@ -140,10 +136,6 @@ class Outbox {
   Duration round_trip() const { return round_trip_; }
 
  private:
-  struct Pending {
-    OutgoingRow row;
-    Instant since;
-  };
   struct Page {
     RegionFillRows message;
     Instant since;
@@ -154,8 +146,7 @@ class Outbox {
   };
   // What has a turn of its own in the SendOrder.
   struct Line {
-    std::deque<Pending> pending;
-    std::size_t pending_bytes = 0;
+    RowQueue pending;
     std::size_t in_flight_bytes = 0;
     std::deque<std::uint64_t> unsent;  // batches in flight of which something is to be sent (again)
     Instant last_batch{};
@@ -164,12 +155,15 @@ class Outbox {
   };
   struct InFlight {
     std::size_t line = 0;
-    std::vector<OutgoingRow> rows;
+    crdt::EncodedRows rows{};
+    std::vector<crdt::PartitionKey> partitions{};  // Each row has one.
     std::size_t bytes = 0;
     Bytes packed = {};        // the whole message, if it travels in pieces
     std::size_t offset = 0;   // of the next piece
     unsigned times_sent = 0;  // the whole of it
     Instant sent{};           // the last of it, last
+
+    OutgoingRow At(std::size_t place) const { return {partitions[place], rows[place]}; }
   };
   std::size_t LineOf(const OutgoingRow& row, Priority priority) const;
   void LeaveLateOnesToTheLog(Line& line);
@@ -192,9 +186,9 @@ class Outbox {
   bool IsUnsent(std::uint64_t number, const InFlight& flight) const;
   // Its rows at the places `left` (ascending) are not stored there.
   void End(Instant now, std::uint64_t number, const std::vector<std::uint32_t>& left);
-  void LetRest(Instant now, crdt::PartitionKey partition);
-  void DropPending(Line& line, const std::function<bool(const OutgoingRow&)>& is_dropped);
+  void DropPending(Line& line, const std::function<bool(crdt::PartitionKey)>& is_dropped);
   void NotOnWay(const OutgoingRow& row);
+  void NotOnWay(const InFlight& flight);
   Duration ResendAfter() const;
   std::size_t pending_bytes() const;
   std::size_t in_flight_bytes() const;
@@ -202,8 +196,8 @@ class Outbox {
   std::uint64_t boot_id_;
   OutboxOptions options_;
   bool knows_held_dots_ = false;
-  std::map<crdt::PartitionKey, crdt::SeenVector> held_;
-  std::map<crdt::PartitionKey, crdt::SeenVector> on_way_;  // pending and in flight
+  crdt::PartitionMap<crdt::SeenVector> held_;
+  crdt::PartitionMap<crdt::SeenVector> on_way_;  // pending and in flight
   std::uint64_t offered_rows_ = 0;
   std::uint64_t offered_bytes_ = 0;
   std::map<crdt::PartitionKey, Instant> resting_;  // and until when

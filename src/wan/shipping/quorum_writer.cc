@@ -13,9 +13,10 @@ constexpr std::size_t kBatchBytesMax = std::size_t{64} << 20;
 constexpr Duration kBatchResendAfter = std::chrono::milliseconds(500);
 constexpr Duration kGiveUpAfter = std::chrono::seconds(3);
 
-std::optional<QuorumWriter::Newest> NewestOf(const crdt::Row& row) {
-  const auto newest = std::ranges::max_element(row.versions, {}, &crdt::Version::stamp);
-  if (newest == row.versions.end()) return std::nullopt;
+std::optional<QuorumWriter::Newest> NewestOf(crdt::EncodedRow row) {
+  const std::span<const crdt::StampedDot> versions = row.versions();
+  const auto newest = std::ranges::max_element(versions, {}, &crdt::StampedDot::stamp);
+  if (newest == versions.end()) return std::nullopt;
   return QuorumWriter::Newest{newest->dot.actor.region(), newest->stamp};
 }
 
@@ -40,15 +41,18 @@ bool QuorumWriter::HasRoomFor(std::size_t size) const {
   return of_alike < kBatchBytesMax;
 }
 
-QuorumWriter::Holders QuorumWriter::HoldersOf(crdt::PartitionKey partition) const {
+const QuorumWriter::Holders& QuorumWriter::HoldersOf(crdt::PartitionKey partition) {
+  if (const Holders* const known = holders_.Find(partition)) return *known;
+  Holders& holders = holders_.FindOrAdd(partition);
   const topology::PreferenceList* list = ring_.ListOf(partition);
-  if (list == nullptr || ring_.topology().FindPlacement(partition.placement)->HasLog()) return {};
-  return {PrimariesOf(list), PrimariesOf(ring_.AlsoWrittenTo(partition))};
+  if (list != nullptr && !ring_.topology().FindPlacement(partition.placement)->HasLog())
+    holders = {PrimariesOf(list), PrimariesOf(ring_.AlsoWrittenTo(partition))};
+  return holders;
 }
 
-void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate> rows) {
+void QuorumWriter::Write(Moment now, Ticket ticket, const crdt::EncodedRows& rows) {
   Pending pending;
-  for (const crdt::RowUpdate& row : rows) pending.size += row.ApproximateBytes();
+  pending.size = rows.ApproximateBytes();
   if (ids_.contains(ticket) || batches_.size() >= kBatchesMax || !HasRoomFor(pending.size)) return;
   const std::uint64_t id = ++last_id_;
   pending.ticket = ticket;
@@ -56,16 +60,17 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
   pending.deadline = now.monotonic + kGiveUpAfter + 2 * ExtraTimeFor(pending.size);
   std::map<Holders, std::vector<RowPlace>> groups;
   for (std::uint32_t place = 0; place < rows.size(); ++place) {
-    const crdt::RowUpdate& row = rows[place];
-    const auto key = ring_.PartitionOfToken(row.key.placement, row.key.token());
-    Holders holders = HoldersOf(key);
+    const crdt::EncodedRow row = rows[place];
+    const auto key = ring_.PartitionOfToken(row.placement(), row.token());
+    const Holders& holders = HoldersOf(key);
     if (holders.first.empty()) {
       pending.without_list.push_back(place);
       continue;
     }
-    groups[std::move(holders)].push_back({place, 0, key, NewestOf(row.row)});
+    groups[holders].push_back({place, 0, key, NewestOf(row)});
   }
   std::map<NodeId, local::Replicate> messages;
+  pending.rows.reserve(rows.size());
   for (const auto& [holders, members] : groups) {
     const auto& [primaries, also] = holders;
     pending.quorums.emplace_back(primaries, primaries.size() / 2 + 1);
@@ -75,7 +80,7 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
       local::Replicate& message = messages[node];
       message.id = id;
       message.deadline = local::RequestDeadline::Until(now.monotonic, pending.deadline);
-      for (const RowPlace& row : members) message.rows.push_back(rows[row.place]);
+      for (const RowPlace& row : members) message.rows.Add(rows[row.place]);
     }
     for (const RowPlace& row : members)
       pending.rows.emplace_back(row).quorum = pending.quorums.size() - 1;
@@ -144,7 +149,7 @@ QuorumWriter::Batches::iterator QuorumWriter::Forget(Batches::iterator batch) {
   return next;
 }
 
-bool QuorumWriter::HoldsInThisView(const Pending& pending) const {
+bool QuorumWriter::HoldsInThisView(const Pending& pending) {
   const auto has_same_holders = [&](const RowPlace& row) {
     return HoldersOf(row.partition) == pending.holders[row.quorum];
   };
@@ -157,6 +162,7 @@ void QuorumWriter::SendToTheSilent(const Pending& pending) {
 }
 
 void QuorumWriter::FollowView() {
+  holders_.EraseIf([](const auto&) { return true; });
   for (auto batch = batches_.begin(); batch != batches_.end();) {
     if (HoldsInThisView(batch->second)) {
       SendToTheSilent(batch++->second);

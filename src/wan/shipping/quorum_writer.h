@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "base/turn.h"
+#include "crdt/partition_map.h"
 #include "local/coordinator/write_quorum.h"
 #include "local/messages/replica_messages.h"
 #include "topology/ring.h"
@@ -50,7 +51,7 @@ class QuorumWriter {
 
   // Ignored when the same batch is being written or too many are. Rows of partitions that have no
   // primaries in this region, by the view that it has now, are left.
-  void Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate> rows);
+  void Write(Moment now, Ticket ticket, const crdt::EncodedRows& rows);
   void OnAck(NodeId from, std::uint64_t id);
   // Nodes acknowledge nothing of another view, so those that have not answered are asked again. A
   // batch whose rows have other holders now is given up, and its sender will send it again.
@@ -91,8 +92,8 @@ class QuorumWriter {
   using Batches = std::map<std::uint64_t, Pending>;
   bool HasRoomFor(std::size_t size) const;
   // There are none if this region takes no such rows from gateways.
-  Holders HoldersOf(crdt::PartitionKey partition) const;
-  bool HoldsInThisView(const Pending& pending) const;
+  const Holders& HoldersOf(crdt::PartitionKey partition);
+  bool HoldsInThisView(const Pending& pending);
   void SendToTheSilent(const Pending& pending);
   void Settle(Batches::iterator batch);
   static Written Result(const Pending& pending);
@@ -101,6 +102,7 @@ class QuorumWriter {
   const topology::Ring& ring_;
   Turn& turn_;
   std::uint64_t last_id_;
+  crdt::PartitionMap<Holders> holders_;  // These are the ones that were needed in this view.
   Batches batches_;
   std::size_t bytes_ = 0;  // of all messages of all batches
   std::uint64_t bytes_stored_ = 0;

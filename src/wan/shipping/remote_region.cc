@@ -388,19 +388,17 @@ void RemoteRegion::OnLogRows(const local::LogRows& rows) {
   read_deadline_ = kNever;
   silent_until_.erase(read_from_);
   bool taken = false;
-  std::size_t bytes = 0;
-  for (const crdt::RowUpdate& update : rows.rows) {
-    bytes += update.ApproximateBytes();
-    const auto key = ring_.PartitionOfToken(update.key.placement, update.key.token());
-    if (!Concerns(key) || !outbox_.Offer({key, update}, read_as_)) continue;
+  for (const crdt::EncodedRow row : rows.rows) {
+    const auto key = ring_.PartitionOfToken(row.placement(), row.token());
+    if (!Concerns(key) || !outbox_.Offer({key, row}, read_as_)) continue;
     taken = true;
-    for (const crdt::Version& version : update.row.versions) {
+    for (const crdt::StampedDot& version : row.versions()) {
       if (IsOwn(version.dot.actor)) log_ages_.OnRead(key, version.dot, version.stamp.wall());
     }
   }
   // Nothing but orphans, or no room: asking again at once would bring the same.
   look_ = taken || offered_in_ == rows.id;
-  Pace(read_at_, bytes);
+  Pace(read_at_, rows.rows.ApproximateBytes());
 }
 
 void RemoteRegion::Pace(Instant since, std::size_t bytes) {

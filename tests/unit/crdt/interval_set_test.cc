@@ -29,6 +29,15 @@ TEST(IntervalSetTest, ConsecutiveSequencesAreOneInterval) {
   EXPECT_EQ(set.Max(), 40U);
 }
 
+TEST(IntervalSetTest, RemovingASequenceLeavesAllOthers) {
+  const IntervalSet all = Of({{1, 1}, {3, 4}, {6, 9}, {kLast - 1, kLast}});
+  for (const std::uint64_t sequence : std::vector<std::uint64_t>{1, 2, 3, 4, 6, 7, 9, 10, kLast}) {
+    IntervalSet set = all;
+    set.Remove(sequence);
+    EXPECT_EQ(set, all.Without(Of({{sequence, sequence}}))) << sequence;
+  }
+}
+
 TEST(IntervalSetTest, FillingAHoleJoinsItsNeighbours) {
   IntervalSet set = Of({{1, 40}, {42, 57}});
   EXPECT_EQ(set.ToString(), "1-40,42-57");

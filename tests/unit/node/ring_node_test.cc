@@ -127,7 +127,7 @@ TEST_F(RingNodeTest, WhatItMintsGoesToItsGatewayOnceDurable) {
   const auto fed = Sent<local::FeedRows>(last);
   ASSERT_EQ(fed.size(), 1U);
   EXPECT_EQ(fed[0].first, Gateway(kUs));
-  EXPECT_EQ(fed[0].second.rows.at(0).key, mine);
+  EXPECT_EQ(fed[0].second.rows[0].Decode().key, mine);
 }
 
 TEST_F(RingNodeTest, ARestartKeepsRowsAndMintsAsAnotherActor) {

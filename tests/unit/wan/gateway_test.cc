@@ -33,8 +33,8 @@ TEST_F(GatewayTest, TellsItsSendersHowMuchItTakesOfEach) {
 
 TEST_F(GatewayTest, RowsOfTheFeedGoToEveryOtherRegionAtOnce) {
   FromNode(At(1s), Node(1), local::FeedRows{{Row(1)}});
-  EXPECT_EQ(SentTo<Batch>(kEu).at(0).rows.at(0), Row(1));
-  EXPECT_EQ(SentTo<Batch>(kAp).at(0).rows.at(0), Row(1));
+  EXPECT_EQ(SentTo<Batch>(kEu).at(0).rows[0].Decode(), Row(1));
+  EXPECT_EQ(SentTo<Batch>(kAp).at(0).rows[0].Decode(), Row(1));
 }
 
 TEST_F(GatewayTest, RowsStayWithTheRegionsOfTheirPlacement) {

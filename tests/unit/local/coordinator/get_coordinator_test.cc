@@ -62,7 +62,7 @@ TEST_F(GetCoordinatorTest, AStaleOtherIsRepairedBehindTheAnswer) {
   const auto repairs = SentOf<Replicate>(TickAt(2));
   ASSERT_EQ(NumbersOf(repairs), NumbersOf(asked_));
   EXPECT_EQ(repairs[0].message.id, 0U);  // no answer wanted
-  EXPECT_EQ(ValuesOf(repairs[0].message.rows[0].row), std::vector<Bytes>{"milk"});
+  EXPECT_EQ(ValuesOf(repairs[0].message.rows[0].Decode().row), std::vector<Bytes>{"milk"});
   EXPECT_EQ(coordinator_.repair_counters().repaired, 1U);
 }
 

@@ -16,8 +16,9 @@ TEST_F(PutCoordinatorTest, APutGoesToTheOtherPrimariesAtOnceAndWhole) {
   for (const auto& one : sent) {
     EXPECT_EQ(one.after, BatchId{});
     ASSERT_EQ(one.message.rows.size(), 1U);
-    EXPECT_EQ(ValuesOf(one.message.rows[0].row), (std::vector<Bytes>{"bread", "milk"}));  // rule 1
-    EXPECT_TRUE(one.message.rows[0].listed.empty());
+    EXPECT_EQ(ValuesOf(one.message.rows[0].Decode().row),
+              (std::vector<Bytes>{"bread", "milk"}));  // rule 1
+    EXPECT_TRUE(one.message.rows[0].Decode().listed.empty());
   }
 }
 
@@ -108,7 +109,7 @@ TEST_F(PutCoordinatorTest, WhatWasMintedIsHandedToTheGatewaysOnce) {
   const auto minted = coordinator_.TakeMinted();
   ASSERT_EQ(minted.size(), 1U);
   EXPECT_EQ(minted[0].batch, node_.turn.Open());
-  EXPECT_EQ(ValuesOf(minted[0].update.row), std::vector<Bytes>{"milk"});
+  EXPECT_EQ(ValuesOf(minted[0].rows[0].Decode().row), std::vector<Bytes>{"milk"});
   EXPECT_TRUE(coordinator_.TakeMinted().empty());
 }
 
@@ -257,7 +258,7 @@ TEST_F(SloppyPutTest, AsManyStandInAtOnceAsAreMissing) {
   ASSERT_EQ(hints.size(), 1U);
   EXPECT_EQ(hints[0].to.number, OthersOf(key, false)[0].value);
   EXPECT_EQ(hints[0].message.needed, 2U);
-  EXPECT_EQ(hints[0].message.rows, SentOf<Replicate>(output)[0].message.rows);
+  EXPECT_EQ(hints[0].message.rows, SentOf<Replicate>(output)[0].message.rows.Decode());
   EXPECT_TRUE(Undecided());
   Ack(hints[0].to.number, hints[0].message.id);
   const Outcome outcome = TakeOutcome();

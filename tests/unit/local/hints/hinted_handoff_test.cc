@@ -113,7 +113,7 @@ TEST_F(HintedHandoffTest, AHintThatChangedOnTheWayGoesAgain) {
   const Output again = TickAt(1500);
   const auto sent = SentOf<Replicate>(again);
   ASSERT_FALSE(sent.empty());
-  EXPECT_TRUE(sent[0].message.rows[0].row.Has({kA, 2}));
+  EXPECT_TRUE(sent[0].message.rows[0].Decode().row.Has({kA, 2}));
 }
 
 TEST_F(HintedHandoffTest, WhatIsNotAcknowledgedIsSentAgainLater) {
@@ -173,7 +173,9 @@ TEST_F(HintedHandoffTest, ARowWithVeryManyDotsTravelsInParts) {
   const auto sent = SentOf<Replicate>(TickAt(0));
   ASSERT_FALSE(sent.empty());
   ASSERT_EQ(sent[0].message.rows.size(), 2U);
-  EXPECT_EQ(sent[0].message.rows[0].listed.size() + sent[0].message.rows[1].listed.size(), 5000U);
+  EXPECT_EQ(sent[0].message.rows[0].Decode().listed.size() +
+                sent[0].message.rows[1].Decode().listed.size(),
+            5000U);
 }
 
 TEST(MovingHandoffTest, WhileAPartitionMovesAHintGoesToThePrimariesOfBothLayouts) {

@@ -18,7 +18,7 @@ TEST(PartitionVoterTest, EveryLaterSequencerIsToldTheRowsOfAVoteOfAnySize) {
     const auto expect_row = [&](PartitionVoter& voter, Kind kind, std::uint64_t round) {
       const VoteCall told = voter.Answer(At(0), {kind, partition, {round, kB}}).value();
       ASSERT_EQ(told.vote.rows.size(), 1U);
-      EXPECT_TRUE(told.vote.rows[0].row == row);
+      EXPECT_TRUE(told.vote.rows[0].Decode().row == row);
     };
     PartitionVoter voter(node.ring, node.turn, node.replica, slots);
     VoteCall accept{Kind::kAccept, partition, {1, kA}};

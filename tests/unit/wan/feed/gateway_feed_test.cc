@@ -22,15 +22,16 @@ class GatewayFeedTest : public testing::Test {
   void Apply(const crdt::RowKey& key, crdt::Dot dot) {
     ASSERT_TRUE(node_.replica.Apply({key, Written({}, dot, "v"), {}}));
   }
-  std::vector<Sent<local::FeedRows>> PushAt(std::int64_t milliseconds,
-                                            std::vector<local::PutCoordinator::Minted> minted) {
-    feed_.Push(At(milliseconds), std::move(minted));
+  std::vector<Sent<local::FeedRows>> PushAt(
+      std::int64_t milliseconds, const std::vector<local::PutCoordinator::Minted>& minted) {
+    feed_.Push(At(milliseconds), minted);
     return SentOf<local::FeedRows>(node_.End());
   }
   static std::vector<local::PutCoordinator::Minted> ManyRows() {
     std::vector<local::PutCoordinator::Minted> minted;
     for (std::uint64_t i = 1; i <= 40; ++i) {
-      minted.push_back({{KeyOf("key" + std::to_string(i)), Written({}, {kA, i}, "v"), {}}, {}});
+      minted.emplace_back().rows.Add(
+          {KeyOf("key" + std::to_string(i)), Written({}, {kA, i}, "v"), {}});
     }
     return minted;
   }
@@ -114,7 +115,7 @@ TEST_F(GatewayFeedTest, StandingOrdersShareThePartitions) {
   ASSERT_EQ(NumbersOf(pushed), (std::vector<std::uint32_t>{1, 2}));
   std::size_t rows = 0;
   for (const auto& share : pushed) {
-    for (const crdt::RowUpdate& update : share.message.rows) {
+    for (const crdt::RowUpdate& update : share.message.rows.Decode()) {
       const std::uint32_t place = node_.PartitionOf(update.key).partition.value % 2;
       EXPECT_EQ(share.to.number, place + 1);
       ++rows;
@@ -168,7 +169,7 @@ TEST_F(GatewayFeedLogReadTest, AnswersWithTheRowsOfTheDotsThatAreHere) {
   EXPECT_FALSE(answer.message.more);
   EXPECT_EQ(answer.after, open);
   ASSERT_EQ(answer.message.rows.size(), 1U);
-  EXPECT_EQ(answer.message.rows[0].key, kMilk);
+  EXPECT_EQ(answer.message.rows[0].Decode().key, kMilk);
 }
 
 TEST_F(GatewayFeedLogReadTest, ALongAnswerIsCutAndSaysSo) {

@@ -26,8 +26,11 @@ class OutboxTest : public ::testing::Test {
 
   void Offer(std::uint64_t sequence, std::size_t bytes = 10) {
     const std::string key = "key" + std::to_string(sequence);
-    outbox.Offer({kPartition, Written(Key(key), {kA, sequence}, Bytes(bytes, 'v'),
-                                      std::chrono::seconds(sequence))});
+    OfferRow(Written(Key(key), {kA, sequence}, Bytes(bytes, 'v'), std::chrono::seconds(sequence)));
+  }
+  bool OfferRow(const crdt::RowUpdate& update, crdt::PartitionKey partition = kPartition,
+                Priority priority = Priority::kLive) {
+    return outbox.Offer({partition, crdt::EncodedRows{update}[0]}, priority);
   }
   crdt::SeenVector Missing(std::uint64_t first, std::uint64_t last) {
     return outbox.Missing(kPartition, Seen(kA, first, last));
@@ -48,7 +51,7 @@ class OutboxTest : public ::testing::Test {
 TEST_F(OutboxTest, AFullBatchTakesTheRestOfItsLastKeyAlong) {
   Offer(1, 2000);
   const crdt::RowKey cell = Key("key1").With("c");
-  outbox.Offer({kPartition, Written(cell, {kA, 2}, "covered", 2s)});
+  OfferRow(Written(cell, {kA, 2}, "covered", 2s));
   Offer(3);
   EXPECT_EQ(Next(0ms).value().rows.size(), 2U);
 }
@@ -91,7 +94,7 @@ TEST_F(OutboxTest, GathersWhileTheWindowIsClosed) {
   outbox.OnAck(Time(1s), {kLife, {1, 2}, {}});
   const auto next = Next(1s);
   ASSERT_TRUE(next);
-  EXPECT_EQ(next->rows.front().key.key, "key5");
+  EXPECT_EQ(next->rows[0].Decode().key.key, "key5");
 }
 
 TEST_F(OutboxTest, WhatDoesNotFitIsMissingUntilItIsReadFromTheLog) {
@@ -119,7 +122,7 @@ TEST_F(OutboxTest, WhatIsOnItsWayOrHeldIsNotOfferedTwice) {
 TEST_F(OutboxTest, AnAckMovesDotsFromOnTheirWayToHeld) {
   crdt::RowUpdate update = Written(Key("key"), {kA, 2});
   update.listed = {{kA, 1}};
-  outbox.Offer({kPartition, update});
+  OfferRow(update);
   ASSERT_TRUE(Next(0ms));
   EXPECT_TRUE(Missing(1, 2).empty());
   EXPECT_EQ(outbox.NotHeld(kPartition, Seen(kA, 1, 2)), Seen(kA, 1, 2));
@@ -189,8 +192,7 @@ class PartlyStoredTest : public OutboxTest {
     EXPECT_EQ(Next(0ms)->rows.size(), 3U);
   }
   void Offer(std::uint64_t sequence, bool gone) {
-    outbox.Offer(
-        {gone ? kGone : kPartition, Written(Key(std::to_string(sequence)), {kA, sequence})});
+    OfferRow(Written(Key(std::to_string(sequence)), {kA, sequence}), gone ? kGone : kPartition);
   }
   static constexpr crdt::PartitionKey kGone{kEverywhere, {1}};
 };
@@ -214,7 +216,7 @@ TEST_F(PartlyStoredTest, ThePartitionRestsAndTheOthersGoOn) {
   const auto next = Next(3s);
   ASSERT_TRUE(next);
   ASSERT_EQ(next->rows.size(), 1U) << "also without what was pending of it";
-  EXPECT_EQ(next->rows[0].key.key, "5");
+  EXPECT_EQ(next->rows[0].Decode().key.key, "5");
   EXPECT_EQ(outbox.Missing(kGone, Seen(kA, 4, 6)), Seen(kA, 4, 6));
 
   outbox.OnAck(Time(4s), {kLife, {next->number}, {}});
@@ -278,7 +280,7 @@ TEST_F(OutboxTest, ASiblingThatIsHeldForLongIsNotWaiting) {
   outbox.Believe(kPartition, Seen(kA, 1, 1), {});
   crdt::RowUpdate update = Written(Key("key"), {kA, 1}, "old", 1s);
   update.row.versions.push_back({{kA, 2}, crdt::Stamp::Of(At(60s).wall), "new"});
-  outbox.Offer({kPartition, update});
+  OfferRow(update);
   EXPECT_EQ(outbox.OldestStamp(kUs), crdt::Stamp::Of(At(60s).wall));
 }
 
@@ -289,10 +291,10 @@ class OutboxClassesTest : public OutboxTest {
   void Offer(std::uint64_t sequence, Priority priority, std::size_t bytes = 1500) {
     crdt::RowUpdate update = Written(Key(std::to_string(sequence)), {kA, sequence});
     update.row.versions[0].value = Bytes(bytes, 'v');
-    taken = outbox.Offer({kPartition, std::move(update)}, priority);
+    taken = OfferRow(update, kPartition, priority);
   }
   static std::string FirstKey(const std::optional<Batch>& batch) {
-    return batch ? batch->rows.at(0).key.key : "";
+    return batch ? batch->rows[0].Decode().key.key : "";
   }
   bool taken = false;
 };
@@ -414,7 +416,7 @@ TEST_F(OutboxPiecesTest, ALargeRowTravelsInPiecesThatMakeItsBatch) {
   }
   const auto whole = UnpackWanMessage(packed);
   ASSERT_TRUE(whole);
-  EXPECT_EQ(whole->As<Batch>().rows.at(0).key.key, "1");
+  EXPECT_EQ(whole->As<Batch>().rows[0].Decode().key.key, "1");
   outbox.OnAck(Time(1s), {kLife, {pieces[0].number}, {}});
   EXPECT_TRUE(outbox.Holds(kPartition, {kA, 1}));
   EXPECT_TRUE(outbox.idle());

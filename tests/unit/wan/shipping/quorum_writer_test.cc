@@ -41,8 +41,8 @@ class QuorumWriterTest : public ::testing::Test {
     writer.FollowView();
   }
   auto Replicates() { return Sent<local::Replicate>(turn.Take()); }
-  std::uint64_t WriteAndTakeId(Moment now, std::vector<crdt::RowUpdate> rows) {
-    writer.Write(now, ticket, std::move(rows));
+  std::uint64_t WriteAndTakeId(Moment now, const crdt::EncodedRows& rows) {
+    writer.Write(now, ticket, rows);
     return Replicates().at(0).second.id;
   }
 };

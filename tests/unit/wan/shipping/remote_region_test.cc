@@ -17,7 +17,7 @@ class RemoteRegionTest : public GatewayFixture {
                   Actor actor = kA) {
     local::LogRows rows{id, {}, 0, false};
     for (std::uint64_t sequence = first; sequence <= last_one; ++sequence) {
-      rows.rows.push_back(Row(sequence, actor));
+      rows.rows.Add(Row(sequence, actor));
     }
     FromNode(now, Node(1), rows);
   }
@@ -145,7 +145,7 @@ TEST_F(RemoteRegionTest, ARegionThatLostItsOwnRowsGetsThemBack) {
   ASSERT_EQ(reads.size(), 1U);
   EXPECT_EQ(reads[0].second.wanted.at(0).seen, Seen(kB, 5, 5));
   AnswerRead(At(1s), reads[0].second.id, 5, 5, kB);
-  EXPECT_EQ(SentTo<Batch>(kEu).at(0).rows.at(0), Row(5, kB));
+  EXPECT_EQ(SentTo<Batch>(kEu).at(0).rows[0].Decode(), Row(5, kB));
 }
 
 TEST_F(RemoteRegionTest, WhatTheRegionNoLongerHoldsIsShippedAgain) {
