@@ -280,6 +280,7 @@ TEST_F(OutboxTest, ASiblingThatIsHeldForLongIsNotWaiting) {
   outbox.Believe(kPartition, Seen(kA, 1, 1), {});
   crdt::RowUpdate update = Written(Key("key"), {kA, 1}, "old", 1s);
   update.row.versions.push_back({{kA, 2}, crdt::Stamp::Of(At(60s).wall), "new"});
+  update.row.context.Add({kA, 2});
   OfferRow(update);
   EXPECT_EQ(outbox.OldestStamp(kUs), crdt::Stamp::Of(At(60s).wall));
 }
