@@ -182,8 +182,9 @@ std::vector<local::RingMessage> ViewMessages() {
                            {kKey},
                            {Rows()[2]},
                            {{300, {7, kActors[0]}, {6, kActors[0]}, true, RowUpdates()}}},
-          local::VoteCall{.kind = local::VoteCall::Kind::kAccept,
-                          .vote = {{7, kActors[0]}, {7, kActors[0]}, 3, RowUpdates()}},
+          local::VoteCall{
+              .kind = local::VoteCall::Kind::kAccept,
+              .vote = {{7, kActors[0]}, {7, kActors[0]}, 3, crdt::EncodedRows(RowUpdates())}},
           local::VoteCall{.kind = local::VoteCall::Kind::kOffer,
                           .check = {.slots = {300}, .voters = {kActors[0]}}},
           local::BarrierCall{.kind = local::BarrierCall::Kind::kRows, .rows = RowUpdates()}};
