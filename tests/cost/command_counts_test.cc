@@ -78,32 +78,38 @@ TEST_F(CommandCountsTest, CopiesOfTheValue) {
   EXPECT_LE(CopiesOf({"HSET", "hash:1234", "field", value}), 12U);
 }
 
-topology::Topology TwoRegionsOfThree() {
-  std::string text = "epoch: 1\nsystem: cost\npartitions: 16\nregions:\n";
-  for (const std::string region : {"1", "2"}) {
-    const auto host = [&](const std::string& number) {
-      return "host: 10.0." + region + '.' + number;
-    };
-    text += "  r" + region + ":\n    id: " + region + "\n    nodes:\n";
-    for (const std::string node : {"1", "2", "3"}) {
-      text += "      n" + region + node + ": {id: " + node + ", rack: k" + node + ", " +
-              host(node) + ", http: 7601, ring: 7611, client: 7621, redis: 7631}\n";
-    }
-    text += "    gateways:\n      g" + region + ": {id: 1, " + host("9") +
-            ", http: 7601, ring: 7611, wan: 7641}\n";
-  }
-  return std::get<topology::Topology>(topology::ParseTopology(
-      text +
-      "placements:\n  all: {id: 1, replicas: {r1: 3, r2: 3}}\n"
-      "namespaces:\n  default: {id: 1, placement: all, policy: lww, merge: loose}\n"));
-}
+constexpr std::size_t kRows = 512;
+constexpr const char* kTwoRegions = R"(epoch: 1
+system: cost
+partitions: 16
+regions:
+  here:
+    id: 1
+    nodes:
+      h1: {id: 1, rack: a, host: 10.0.1.1, http: 7601, ring: 7611, client: 7621, redis: 7631}
+      h2: {id: 2, rack: b, host: 10.0.1.2, http: 7601, ring: 7611, client: 7621, redis: 7631}
+      h3: {id: 3, rack: c, host: 10.0.1.3, http: 7601, ring: 7611, client: 7621, redis: 7631}
+    gateways:
+      hg: {id: 1, host: 10.0.1.9, http: 7601, ring: 7611, wan: 7641}
+  there:
+    id: 2
+    nodes:
+      t1: {id: 1, rack: a, host: 10.0.2.1, http: 7601, ring: 7611, client: 7621, redis: 7631}
+      t2: {id: 2, rack: b, host: 10.0.2.2, http: 7601, ring: 7611, client: 7621, redis: 7631}
+      t3: {id: 3, rack: c, host: 10.0.2.3, http: 7601, ring: 7611, client: 7621, redis: 7631}
+    gateways:
+      tg: {id: 1, host: 10.0.2.9, http: 7601, ring: 7611, wan: 7641}
+placements:
+  all: {id: 1, replicas: {here: 3, there: 3}}
+namespaces:
+  default: {id: 1, placement: all, policy: lww, merge: loose}
+)";
 
 TEST(ReplicationCountsTest, GatewaysAllocateForBatchesAndNotForRows) {
-  constexpr std::size_t kRows = 512;
-  CountedSystem system(TwoRegionsOfThree());
-  std::vector<std::vector<Bytes>> pipeline;
+  CountedSystem system(std::get<topology::Topology>(topology::ParseTopology(kTwoRegions)));
+  CountedSystem::Pipeline pipeline(kRows);
   for (std::size_t key = 0; key < kRows; ++key)
-    pipeline.push_back({"SET", "key:" + std::to_string(key), Bytes(100, 'x')});
+    pipeline[key] = {"SET", "key:" + std::to_string(key), Bytes(100, 'x')};
   const std::map<ProcessId, Work> work = system.WorkOfEachProcess(pipeline);
   std::map<std::pair<RegionId, Role>, std::uint64_t> allocations;
   for (const auto& [process, done] : work) {

@@ -123,11 +123,11 @@ TEST_F(ReturningTest, ALateQuestionOfAnEarlierStartLeavesNoPeerTakenForLoading) 
   };
   const auto found = std::ranges::find_if(h_.kept, says_loading);
   ASSERT_NE(found, h_.kept.end());
-  const Message late = *found;
+  Message late = std::move(*found);
   restart();
   h_.s.Crash(Scenario::Node(1, 3));
   h_.s.RunFor(std::chrono::seconds(10));
-  h_.s.cluster().at(peer).Deliver(late);
+  h_.s.cluster().at(peer).Deliver(std::move(late));
   h_.s.RunFor(std::chrono::milliseconds(50));
   EXPECT_EQ(h_.s.Get(peer, "lock", {"last"}).status, api::Status::kNotFound);
 }
