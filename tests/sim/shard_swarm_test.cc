@@ -37,6 +37,11 @@ TEST(ShardSwarmTest, AHomeThatHasNeverServedIsNotTakenForLost) {
     EXPECT_THAT(RunWithShards(seed).violations, testing::IsEmpty()) << seed;
 }
 
+// Its sources ignored a shard whose incarnation had fallen with the loss of its disk.
+TEST(ShardSwarmTest, ANewShardIsFilledSoonAfterItHasLostItsDisk) {
+  EXPECT_THAT(RunWithShards(152068).violations, testing::IsEmpty());
+}
+
 // The search begins with the seed that has found the bug last.
 TEST(PlantedBugsInShardsTest, PopsThatAreSettledAtAnotherShardAreFound) {
   std::vector<std::string> violations;

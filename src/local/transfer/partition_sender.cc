@@ -23,6 +23,12 @@ constexpr std::size_t kPiecesOfWhole = 8;
 // Release 0.5 numbers the streams of its refills apart from its others, by this bit.
 constexpr std::uint64_t kRefillIdBit = std::uint64_t{1} << 31;
 
+// A number begins with its asker's incarnation. After a lost disk that may be below the one of a
+// start which the asker's ring has forgotten, so only the streams of one start have an order.
+bool IsEarlierStream(std::uint64_t number, std::uint64_t other) {
+  return number >> 32 == other >> 32 && number < other;
+}
+
 // A page takes at most a quarter of a second on a capped link, unless it would be tiny.
 std::size_t PageBytesOn(const topology::Link& link) {
   constexpr std::size_t kPageBytesMin = 4096;
@@ -47,8 +53,8 @@ void PartitionSender::Accept(ProcessId asker, std::optional<ProcessId> gateway,
   const bool is_single = ask.stream.empty();
   const Asker name{asker, ask.key, ((is_single ? ask.id : ask.stream.number) & kRefillIdBit) != 0};
   Cursor& cursor = cursors_[name];
-  if (!is_single && ask.stream.number < cursor.stream) return;
-  if (is_single || ask.stream.number > cursor.stream) cursor = {ask.stream.number, cursor.gate};
+  if (!is_single && IsEarlierStream(ask.stream.number, cursor.stream)) return;
+  if (is_single || ask.stream.number != cursor.stream) cursor = {ask.stream.number, cursor.gate};
   if ((is_single || ask.stream.opens) && !std::exchange(cursor.was_opened, true)) {
     cursor.ask = ask;
     cursor.sound = sound;

@@ -55,6 +55,19 @@ TEST_F(PartitionSenderTest, WhoHasNothingIsSentTheRowsInKeyOrder) {
   EXPECT_EQ(source_.rows_sent(), keys_.size());
 }
 
+TEST_F(PartitionSenderTest, OnlyAnEarlierStreamOfTheSameStartIsIgnored) {
+  ApplyAll();
+  const auto is_answered = [this](std::uint64_t incarnation, std::uint64_t number) {
+    const StreamCredit opening{incarnation << 32 | number, 7, true};
+    source_.OnAsk(NodeOf(2), {.id = 7, .key = Partition(), .stream = opening}, true);
+    source_.Tick(At(0));
+    return !SentOf<FillRows>(node_.End()).empty();
+  };
+  EXPECT_TRUE(is_answered(900, 5));
+  EXPECT_FALSE(is_answered(900, 4));
+  EXPECT_TRUE(is_answered(800, 1)) << "the asker has lost its disk";
+}
+
 TEST_F(PartitionSenderTest, RowsOfOtherPartitionsStay) {
   node_.replica.Apply({KeyOf("elsewhere", kHome), Written({}, {kB, 1}, "v"), {}});
   for (std::uint64_t i = 0; i < 40; ++i) {
