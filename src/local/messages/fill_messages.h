@@ -37,7 +37,7 @@ struct OfferedLeaf {
 };
 
 struct StreamCredit {
-  std::uint64_t number = 0;   // A stream replaces those of its asker and partition with lower ones.
+  std::uint64_t number = 0;   // A stream replaces the earlier ones of its asker and partition.
   std::uint64_t last_id = 0;  // Pages may be sent up to this id.
   bool opens = false;         // Otherwise the rest of the request only names the partition.
   std::vector<OfferedLeaf> leaves = {};  // These are the asker's, without those that are 0.
