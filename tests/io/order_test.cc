@@ -9,14 +9,16 @@
 #include <boost/asio/write.hpp>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "cli/exit_codes.h"
 
 namespace meridian::cli {
 namespace {
 
-// The region's first node never listens. The second answers with `status`, or hangs up if it is 0.
-int ExitCodeOfOrder(int status) {
+// The region's first node never listens. The second answers with these statuses in turn, and hangs
+// up for 0.
+int ExitCodeOfOrder(const std::vector<int>& statuses) {
   using Tcp = boost::asio::ip::tcp;
   boost::asio::io_context loop;
   const Tcp::endpoint loopback(boost::asio::ip::address_v4::loopback(), 0);
@@ -27,24 +29,32 @@ int ExitCodeOfOrder(int status) {
   region.nodes[0].http = {"127.0.0.1", down.local_endpoint().port()};
   region.nodes[1].http = {"127.0.0.1", acceptor.local_endpoint().port()};
   const std::jthread node([&] {
-    Tcp::socket socket = acceptor.accept();
-    std::string head;
-    read_until(socket, boost::asio::dynamic_buffer(head), "\r\n\r\n");
-    const std::string reply =
-        "HTTP/1.1 " + std::to_string(status) + " X\r\nContent-Length: 2\r\n\r\n{}";
-    if (status != 0) write(socket, boost::asio::buffer(reply));
+    for (const int status : statuses) {
+      Tcp::socket socket = acceptor.accept();
+      std::string head;
+      read_until(socket, boost::asio::dynamic_buffer(head), "\r\n\r\n");
+      std::string reply = "HTTP/1.1 ";
+      reply.append(std::to_string(status)).append(" X\r\nContent-Length: 2\r\n\r\n{}");
+      if (status != 0) write(socket, boost::asio::buffer(reply));
+    }
   });
-  return GiveOrder(region, {.method = "DELETE", .path = "/topology?version=2"});
+  return GiveOrder(region, {.method = "DELETE", .path = "/topology?version=2"}, 2);
 }
 
 TEST(GiveOrderTest, ARefusalAndANodeThatWasNeverReachedMeanNotDone) {
-  EXPECT_EQ(ExitCodeOfOrder(503), kExitUnavailable);
-  EXPECT_EQ(ExitCodeOfOrder(409), kExitNo);
+  EXPECT_EQ(ExitCodeOfOrder({503, 503, 503}), kExitUnavailable);
+  EXPECT_EQ(ExitCodeOfOrder({409}), kExitNo);
 }
 
 TEST(GiveOrderTest, ATimeoutAndALostAnswerMeanPerhapsDone) {
-  EXPECT_EQ(ExitCodeOfOrder(504), kExitMaybe);
-  EXPECT_EQ(ExitCodeOfOrder(0), kExitMaybe);
+  EXPECT_EQ(ExitCodeOfOrder({504}), kExitMaybe);
+  EXPECT_EQ(ExitCodeOfOrder({0}), kExitMaybe);
+  EXPECT_EQ(ExitCodeOfOrder({503, 0}), kExitMaybe);
+}
+
+TEST(GiveOrderTest, AnOrderThatWasPutOffIsRepeated) {
+  EXPECT_EQ(ExitCodeOfOrder({503, 503, 200}), kExitOk);
+  EXPECT_EQ(ExitCodeOfOrder({503, 409}), kExitNo);
 }
 
 }  // namespace

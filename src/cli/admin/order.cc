@@ -3,11 +3,13 @@
 #include <chrono>
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 
 #include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
+#include "io/process/this_process.h"
 
 namespace meridian::cli {
 namespace {
@@ -15,6 +17,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::chrono::milliseconds kDecisionTimeout = std::chrono::seconds(15);
+constexpr Duration kBetweenRounds = std::chrono::milliseconds(250);
 
 std::string MessageIn(const Bytes& body) {
   const json answer = json::parse(body, nullptr, false);
@@ -28,28 +31,50 @@ int TellDecided(const Bytes& body) {
   return kExitOk;
 }
 
-}  // namespace
-
-int GiveOrder(const topology::Region& region, const io::HttpCall& call) {
-  std::string last = "no node of " + region.name + " answers";
+// This is what became of an order when each node was asked at most once.
+struct Round {
+  std::optional<Bytes> decided;
+  std::string complaint;
+  bool is_refused = false;
+  bool is_put_off = false;  // A node did nothing, and may take the order later.
   bool is_unknown = false;  // A node got the order and did not say that it failed.
-  int exit_code = kExitUnavailable;
+};
+
+Round AskInTurn(const topology::Region& region, const io::HttpCall& call) {
+  Round round;
+  round.complaint = "no node of " + region.name + " answers";
   for (const topology::Node& node : region.nodes) {
     io::HttpClient client(UrlOf(node.http), kDecisionTimeout);
     const Result<io::HttpReply> reply = client.Fetch(call);
     if (!reply) {
-      is_unknown |= client.was_sent();
+      round.is_unknown |= client.was_sent();
       continue;
     }
-    if (reply->status == 200) return TellDecided(reply->body);
-    last = MessageIn(reply->body);
-    if (reply->status == 503) continue;
-    is_unknown |= reply->status >= 500;
-    exit_code = kExitNo;
+    if (reply->status == 200) {
+      round.decided = reply->body;
+      break;
+    }
+    round.complaint = MessageIn(reply->body);
+    round.is_put_off = reply->status == 503;
+    if (round.is_put_off) continue;
+    round.is_unknown |= reply->status >= 500;
+    round.is_refused = true;
     break;
   }
-  Complain(last);
-  if (!is_unknown) return exit_code;
+  return round;
+}
+
+}  // namespace
+
+int GiveOrder(const topology::Region& region, const io::HttpCall& call, int repeats) {
+  Round round = AskInTurn(region, call);
+  for (; repeats > 0 && round.is_put_off && !round.decided && !round.is_unknown; --repeats) {
+    io::SleepFor(kBetweenRounds);
+    round = AskInTurn(region, call);
+  }
+  if (round.decided) return TellDecided(*round.decided);
+  Complain(round.complaint);
+  if (!round.is_unknown) return round.is_refused ? kExitNo : kExitUnavailable;
   Complain("perhaps done: see `meridian topology status` before you repeat it");
   return kExitMaybe;
 }

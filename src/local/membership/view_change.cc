@@ -536,9 +536,10 @@ bool ViewChange::CanChange(RequestTag tag, std::uint64_t epoch) {
                                               " is next, not " + std::to_string(epoch) +
                                               ": look at what was applied, and plan again");
   }
-  if (wish_ || paxos_.HasWish()) {
-    return refuse(api::Status::kConflict, "a change is being decided right now; try again");
-  }
+  if (wish_) return refuse(api::Status::kConflict, "another change is being decided right now");
+  // The ring takes such steps by itself, and they leave the epoch as it is.
+  if (paxos_.HasWish())
+    return refuse(api::Status::kUnavailable, "the ring is deciding a step of its own; try again");
   return true;
 }
 
@@ -640,7 +641,7 @@ void ViewChange::Begin(Moment now, RequestTag tag, topology::Layout next) {
   }
   const Epoch epoch = next.epoch();
   auto after = ViewForLayout(view_, ring_.self().region, std::move(next));
-  if (!after) return Refuse(tag, api::Status::kConflict, after.error().message);
+  if (!after) return Refuse(tag, api::Status::kUnavailable, after.error().message);
   wish_ = Wish{tag, epoch, Encode(after->layout), now.monotonic + options_.apply_timeout};
   paxos_.Propose(now, Encode(*after));
 }

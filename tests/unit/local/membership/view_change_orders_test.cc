@@ -42,6 +42,13 @@ TEST_F(ViewChangeOrdersTest, ANewFileBecomesTheNextEpoch) {
   }
 }
 
+TEST_F(ViewChangeOrdersTest, AnOrderThatMeetsAStepOfTheRingIsOnlyPutOff) {
+  ring.Pass(seconds(1));
+  ring.members.at(2).view_change->ProposeFormat(ring.now, kOldestRunningFormat, true);
+  EXPECT_EQ(Applied(2, WithNamespace("more", 2), 2), api::Status::kUnavailable);
+  EXPECT_EQ(Applied(2, WithNamespace("more", 2), 2), api::Status::kOk);
+}
+
 TEST_F(ViewChangeOrdersTest, OfTwoOperatorsOneWinsAndTheOtherIsTold) {
   ring.Apply(1, WithNamespace("ours", 2), 2);
   ring.Apply(3, WithNamespace("theirs", 2), 2);
