@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include <array>
 #include <deque>
 #include <nlohmann/json.hpp>
 
@@ -60,18 +61,27 @@ struct CommandMessages {
 };
 
 // What the nodes would have sent anyway, such as gossip, has other types.
-CommandMessages MessagesOfScatteredCommands(std::uint32_t shards) {
+CommandMessages MessagesOfScatteredCommands(std::uint32_t shards, std::size_t clients = 1) {
   Scenario s(RegionWithShards(shards));
-  std::deque<RedisTalk> talks;
-  for (std::uint32_t node = 1; node <= 3; ++node) talks.emplace_back(s, Scenario::Node(1, node));
+  std::array<std::deque<RedisTalk>, 3> talks;
+  for (std::uint32_t node = 0; node < 3; ++node) {
+    while (talks.at(node).size() < clients)
+      talks.at(node).emplace_back(s, Scenario::Node(1, node + 1));
+  }
   s.RunFor(seconds(2));
   CommandMessages count;
+  const auto all_say = [&](std::size_t turn, RedisWords words, const std::string& reply) {
+    std::deque<RedisTalk>& of_node = talks.at(turn % 3);
+    for (std::size_t client = 0; client < clients; ++client) {
+      words[1] = "key" + std::to_string((turn / 3 * clients) + client);
+      of_node[client].Begin({words});
+    }
+    for (RedisTalk& talk : of_node) EXPECT_THAT(talk.Await(), testing::ElementsAre(reply));
+  };
   const auto run = [&] {
-    for (int number = 0; number < 960; ++number) {
-      RedisTalk& talk = talks[static_cast<std::size_t>(number % 3)];
-      const std::string key = "key" + std::to_string(number / 3);
-      EXPECT_THAT(talk.Send({{"SET", key, "v"}}), testing::ElementsAre("OK"));
-      EXPECT_THAT(talk.Send({{"GET", key}}), testing::ElementsAre("v"));
+    for (std::size_t turn = 0; turn < 960 / clients; ++turn) {
+      all_say(turn, {"SET", "", "v"}, "OK");
+      all_say(turn, {"GET", ""}, "v");
     }
   };
   run();
@@ -106,6 +116,13 @@ TEST(ShardsTest, ShardsAddNoMessagesToACommandButQuestionsForClocks) {
   EXPECT_LE(eight.between_nodes - eight.for_clocks, one.between_nodes - one.for_clocks);
   EXPECT_LT(eight.for_clocks, eight.between_nodes / 50);
   EXPECT_EQ(eight.between_shards, 0);
+}
+
+// The same commands come from eight clients, so each shard is as busy as the only one was.
+TEST(ShardsTest, EightShardsWithEightClientsSendNoMoreThanOneWithOne) {
+  const CommandMessages eight = MessagesOfScatteredCommands(8, 8);
+  EXPECT_GT(eight.between_nodes, 2000);
+  EXPECT_LE(eight.between_nodes, MessagesOfScatteredCommands(1).between_nodes);
 }
 
 class ChangeOfShardsTest : public testing::TestWithParam<std::uint32_t> {};
