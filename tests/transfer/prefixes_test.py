@@ -103,6 +103,11 @@ class PrefixesTest(SandboxTest):
         self.says("meridian restore backups --backup 1 -n app --replace", 2,
                   'prefix "rl:" belongs to namespace sessions now')
 
+        self.says("meridian restore backups --backup 1 -n sessions --exact --yes", 1,
+                  "keys are not deleted, because their prefix belonged to another namespace")
+        self.assertEqual(scanned(client), sorted(wanted))
+        self.says("meridian restore backups -n app --replace --dry-run", 2, "only as a whole")
+
         saved = self.box.run("restore", "backups", "--show-topology")
         self.lose_disks(saved)
         self.shell("meridian restore backups")

@@ -72,6 +72,20 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
       [&common, &exit_code, options] { exit_code = RunBackupCommand(common, *options); });
 }
 
+void AddRestoreFlags(CLI::App& restore, RestoreOptions& options) {
+  restore.add_flag("--replace", options.replaces,
+                   "Erase the keys that a home's databases have, instead of refusing");
+  restore.add_flag("--undelete", options.undeletes,
+                   "Also bring back what was deleted of the chosen keys since the backup");
+  restore.add_flag(
+      "--exact", options.is_exact,
+      "As --undelete, and also remove the keys, members and fields that the backup lacks");
+  restore.add_flag("--dry-run", options.is_dry_run, "Only list the keys that would change");
+  restore.add_flag("--yes,-y", options.yes, "Change the chosen keys without asking");
+  restore.add_flag("--force", options.forces,
+                   "Restore although counters could count twice, or moved keys be missing");
+}
+
 void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<RestoreOptions>();
   CLI::App* restore =
@@ -87,22 +101,23 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   auto* space = restore->add_option(
       "--namespace,-n", options->space,
       "Restore only this namespace, as new writes that replicate to all regions");
+  const auto not_empty = [](const std::string& text) {
+    return std::string(text.empty() ? "is empty" : "");
+  };
   auto* key = restore->add_option("--key", options->key, "Restore only this key, as a new write")
-                  ->check([](const std::string& text) {
-                    return std::string(text.empty() ? "is empty" : "");
-                  });
+                  ->check(not_empty);
+  auto* match = restore
+                    ->add_option("--match", options->pattern,
+                                 "Restore only keys that match this pattern, such as 'user:*'")
+                    ->check(not_empty)
+                    ->excludes(key);
   restore->add_option("--home", options->home, "Restore only this home, from the backup's snapshot")
-      ->excludes(space, key);
-  restore->add_flag("--replace", options->replaces,
-                    "Erase the keys that a home's databases have, instead of refusing");
-  restore->add_flag("--undelete", options->undeletes,
-                    "With --key or --namespace: also restore data deleted since the backup");
-  restore->add_flag("--force", options->forces,
-                    "Restore although counters could count twice, or moved keys be missing");
+      ->excludes(space, key, match);
+  AddRestoreFlags(*restore, *options);
   restore
       ->add_option("--without", options->without, "Skip a namespace that cannot be restored here")
       ->allow_extra_args(false)
-      ->excludes(space, key);
+      ->excludes(space, key, match);
   restore
       ->add_option("--renamed", options->renames,
                    "OLD=NEW: a saved namespace has another name here")
@@ -113,15 +128,16 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
       "--check", options->only_checks,
       "Only compare the backup with its checksums and Merkle roots; exit code 1 if it is damaged");
   restore->add_flag("--show-topology", options->shows_topology, "Only print the backup's topology")
-      ->excludes(check, space, key);
+      ->excludes(check, space, key, match);
   AddStreamsOption(*restore, options->streams);
   AddPlaceOptions(*restore, options->place);
   restore->footer(
       "Restoring a region undoes nothing that any region knows of, and can be "
       "repeated.\nExamples:\n  meridian restore /backups/eu-west\n  meridian restore "
-      "/backups/eu-west --key cart --undelete");
-  restore->callback([&common, &exit_code, options, space, key] {
-    options->is_of_keys = space->count() + key->count() != 0;
+      "/backups/eu-west --key cart --undelete\n  meridian restore /backups/eu-west -n app --match "
+      "'user:*' --exact --dry-run");
+  restore->callback([&common, &exit_code, options, space, key, match] {
+    options->is_of_keys = space->count() + key->count() + match->count() != 0;
     exit_code = RestoreFromBackup(common, *options);
   });
 }

@@ -9,7 +9,6 @@
 #include "api/typed_steps.h"
 #include "cli/backup/large_increments.h"
 #include "cli/backup/saved_values.h"
-#include "cli/text.h"
 #include "crdt/kind_traits.h"
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
@@ -19,11 +18,7 @@
 namespace meridian::cli {
 namespace {
 
-constexpr std::size_t kSilentBatchesMax = 3;
 constexpr std::uint64_t kRestoreClockSlackMs = 2000;
-
-using CallCommands = std::vector<client::CallCommand>;
-using CallAnswers = std::vector<api::ClientAnswer>;
 
 std::int64_t NumberIn(const std::vector<Bytes>& counter) {
   return counter.empty() ? 0 : std::stoll(counter[0]);
@@ -83,20 +78,6 @@ bool IsOutOfReach(const SavedValue& saved, const api::ClientAnswer& present) {
   return missing != 0 && (!FitsOneIncrement(missing) || count == INT64_MAX || count == INT64_MIN);
 }
 
-// Returns why a command has failed, or nothing.
-std::optional<std::string> FailureIn(const api::KeyCommand& command,
-                                     const api::ClientAnswer& answer) {
-  if (answer.status > api::Status::kNotFound) return answer.message;
-  if (api::WriteIn<api::Clear>(command) != nullptr && !answer.values.empty()) {
-    const auto cleared = Decode<api::Cleared>(answer.values[0]);
-    if (!cleared || !cleared->next.empty()) return "a counter was deleted only in part";
-  } else if (api::WriteIn<api::Transact>(command) != nullptr) {
-    if (std::holds_alternative<api::StepFailure>(api::StandingIn(answer, true)))
-      return "a score was refused";
-  }
-  return std::nullopt;
-}
-
 struct RestoreWrites {
   CallCommands ttls;  // These come first, so that nothing is written without its TTL.
   CallCommands values;
@@ -131,66 +112,76 @@ void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, Rest
 // Restores the values of one namespace among some whole keys.
 class PartitionRestore {
  public:
-  PartitionRestore(const Session& session, const RestoreLock& lock,
-                   const api::NamespaceMatch& space, const WholeKeys& rows, KeyRules rules,
-                   KeysRestored& figures)
-      : session_(session),
-        lock_(lock),
-        space_(space),
+  PartitionRestore(const RestoreTarget& target, const WholeKeys& rows, KeyRules rules)
+      : target_(target),
+        space_(target.space),
         rules_(rules),
-        figures_(figures),
+        figures_(target.figures),
+        batch_(target),
         began_ms_(EpochMilliseconds(io::Now().wall)),
-        saved_(SavedValuesIn(rows, space.saved, session.key, began_ms_)) {}
+        saved_(SavedValuesIn(rows, space_.saved, target.session.key, began_ms_)) {}
 
   Result<Done> Run() {
     if (saved_.empty()) return Done{};
+    CallCommands added = IsExact() ? MakeRoom() : CallCommands();
     ReadPresent();
     if (!rules_.adds) LeaveOutCounters();
     if (ClearCountersOutOfReach()) ReadPresent();
     RestoreWrites writes;
     for (std::size_t i = 0; i < saved_.size(); ++i) {
-      if (!saved_[i].values.empty() && !failures_.contains(saved_[i].on.key)) Plan(i, writes);
+      if (!saved_[i].values.empty() && !batch_.HasFailed(saved_[i].on.key)) Plan(i, writes);
     }
-    Send(writes.ttls);
-    std::erase_if(writes.values, [&](const client::CallCommand& write) {
-      return failures_.contains(api::OnKeyOf(std::get<api::KeyCommand>(write)).key);
-    });
-    AddRemainders(std::move(writes.large_amounts), writes.values, Send(writes.values));
+    batch_.Write(writes.ttls);
+    DropFailed(writes.values);
+    AddRemainders(std::move(writes.large_amounts), writes.values, batch_.Write(writes.values));
+    // These come last, so that no collection is empty in between.
+    DropFailed(added);
+    batch_.Write(added);
     if (rules_.overwrites) RestoreWholeTtls();
-    return Report();
+    return batch_.Report([this](const Bytes& key) {
+      return existing_.contains(key) ? KeyChange::kRewrite : KeyChange::kBringBack;
+    });
   }
 
  private:
   using Place = std::pair<Bytes, Bytes>;  // a key and an element
 
-  void NoteFailure(const Bytes& key, const api::ClientAnswer& answer, std::string reason) {
-    if (answer.status == api::Status::kForbidden) refusal_ = reason;
-    if (client::IsWorthRetrying(answer.status)) unserved_.insert(key);
-    failures_.try_emplace(key, std::move(reason));
+  static const Bytes& KeyOf(const client::CallCommand& command) {
+    return api::OnKeyOf(std::get<api::KeyCommand>(command)).key;
   }
 
-  CallAnswers Send(const CallCommands& commands) {
-    CallAnswers answers = lock_.DoAll(session_, commands);
-    for (std::size_t i = 0; i < answers.size(); ++i) {
-      const api::ClientAnswer& answer = answers[i];
-      const auto& command = std::get<api::KeyCommand>(commands[i]);
-      figures_.may_have_written |=
-          api::IsWrite(command) && (answer.maybe || answer.status == api::Status::kOk);
-      if (auto reason = FailureIn(command, answer)) {
-        NoteFailure(api::OnKeyOf(command).key, answer, *std::move(reason));
-      }
+  bool IsExact() const { return rules_.surplus_kinds != nullptr; }
+
+  void DropFailed(CallCommands& writes) const {
+    std::erase_if(writes,
+                  [&](const client::CallCommand& write) { return batch_.HasFailed(KeyOf(write)); });
+  }
+
+  // Removes what is in the way of the saved values. Returns the deletions of the other entries
+  // that the backup lacks.
+  CallCommands MakeRoom() {
+    KindsByKey kinds;
+    for (const SavedValue& saved : saved_) {
+      const auto surplus = rules_.surplus_kinds->find(saved.on.key);
+      if (surplus != rules_.surplus_kinds->end()) kinds.insert(*surplus);
     }
-    return answers;
+    RemoveKinds(target_, kinds, batch_);
+    SurplusEntries entries = SurplusEntriesOf(saved_, batch_);
+    batch_.Write(entries.mixed);
+    for (const auto& [key, of_key] : kinds) existing_.insert(key);
+    for (const client::CallCommand& deletion : entries.added) existing_.insert(KeyOf(deletion));
+    return std::move(entries.added);
   }
 
   void ReadPresent() {
     CallCommands reads;
     reads.reserve(saved_.size());
     for (const SavedValue& saved : saved_) reads.emplace_back(PresentReadOf(saved));
-    present_ = Send(reads);
+    present_ = batch_.Read(reads);
     for (std::size_t i = 0; i < saved_.size(); ++i) {
       if (IsScore(saved_[i])) UnwrapScore(present_[i]);
-      MergePresentMaxima(saved_[i], present_[i]);
+      if (!present_[i].values.empty()) existing_.insert(saved_[i].on.key);
+      if (!IsExact()) MergePresentMaxima(saved_[i], present_[i]);
     }
   }
 
@@ -198,7 +189,7 @@ class PartitionRestore {
     for (std::size_t i = 0; i < saved_.size(); ++i) {
       if (!saved_[i].is_counter || present_[i].values == saved_[i].values) continue;
       const bool stays_deleted = present_[i].values.empty() && !Fills(i) && !HasNewHalf(i);
-      if (!stays_deleted) failures_.try_emplace(saved_[i].on.key, "its counter could count twice");
+      if (!stays_deleted) batch_.NoteFailure(saved_[i].on.key, {}, "its counter could count twice");
     }
   }
 
@@ -217,7 +208,7 @@ class PartitionRestore {
       places.push_back(i);
       reads.emplace_back(api::Get{{saved.on.space, saved.on.key, {}, saved.on.element}});
     }
-    const CallAnswers fields = Send(reads);
+    const CallAnswers fields = batch_.Read(reads);
     std::set<std::size_t> timed;
     for (std::size_t i = 0; i < places.size(); ++i) {
       if (fields[i].expires_in_ms != 0) timed.insert(places[i]);
@@ -233,19 +224,19 @@ class PartitionRestore {
     CallCommands clears;
     for (std::size_t i = 0; i < saved_.size(); ++i) {
       const api::OnKey& on = saved_[i].on;
-      if (failures_.contains(on.key)) continue;
+      if (batch_.HasFailed(on.key)) continue;
       if (!timed.contains(i) && !IsOutOfReach(saved_[i], present_[i])) continue;
       clears.emplace_back(api::Clear{on, crdt::KindOf(on.element)});
       cleared_.emplace(on.key, on.element);
     }
-    Send(clears);
+    batch_.Write(clears);
     return !clears.empty();
   }
 
   // Adds the large amounts whose counters the writes have created.
   void AddRemainders(std::vector<api::Increment> amounts, const CallCommands& writes,
                      const CallAnswers& written) {
-    if (amounts.empty()) return;
+    if (amounts.empty() || target_.preview != nullptr) return;
     std::set<Place> created;
     for (std::size_t i = 0; i < writes.size(); ++i) {
       const auto* const first = api::WriteIn<api::Increment>(std::get<api::KeyCommand>(writes[i]));
@@ -255,31 +246,13 @@ class PartitionRestore {
     std::erase_if(amounts, [&](const api::Increment& amount) {
       return !created.contains({amount.key, amount.element});
     });
-    const CallAnswers added = AddLargeAmounts(session_, lock_, amounts);
+    const CallAnswers added = AddLargeAmounts(target_.session, target_.lock, amounts);
     for (std::size_t i = 0; i < added.size(); ++i) {
       if (added[i].status == api::Status::kOk) continue;
-      NoteFailure(amounts[i].key, added[i],
-                  "its counter may hold only a part of the saved number: " + added[i].message);
+      batch_.NoteFailure(
+          amounts[i].key, added[i],
+          "its counter may hold only a part of the saved number: " + added[i].message);
     }
-  }
-
-  Result<Done> Report() {
-    if (refusal_) return Fail(ErrorCode::kIo, *refusal_);
-    if (auto held = lock_.Confirm(); !held) return held;
-    for (const auto& [key, count] : written_) {
-      if (!failures_.contains(key)) figures_.written += count;
-    }
-    for (const auto& [key, reason] : failures_) {
-      Complain("namespace " + space_.target.name + ", key " + Escaped(key) + ": " + reason);
-    }
-    figures_.failed_keys += failures_.size();
-    figures_.was_unavailable |= !unserved_.empty();
-    const bool is_silent = std::ranges::all_of(
-        saved_, [&](const SavedValue& saved) { return unserved_.contains(saved.on.key); });
-    figures_.silent_batches = is_silent ? figures_.silent_batches + 1 : 0;
-    if (figures_.silent_batches < kSilentBatchesMax) return Done{};
-    return Fail(ErrorCode::kIo, "gave up: region " + session_.region +
-                                    " does not answer; the remaining keys were not tried");
   }
 
   bool Fills(std::size_t i) const {
@@ -289,7 +262,11 @@ class PartitionRestore {
     return rules_.fills || is_cleared(i) || is_cleared(saved_[i].other_half.value_or(i));
   }
 
-  bool ExpiresSooner(std::uint64_t present_ttl_ms, std::uint64_t saved_ttl_ms) const {
+  // The present TTL was read after `began_ms_`, from which the saved one counts.
+  bool HasWrongTtl(std::uint64_t present_ttl_ms, std::uint64_t saved_ttl_ms) const {
+    const bool is_later =
+        present_ttl_ms == 0 || present_ttl_ms > saved_ttl_ms + kRestoreClockSlackMs;
+    if (IsExact() && saved_ttl_ms != 0 && is_later) return true;
     if (!rules_.overwrites || present_ttl_ms == 0) return false;
     const std::uint64_t now_ms = EpochMilliseconds(io::Now().wall);
     return saved_ttl_ms == 0 ||
@@ -325,12 +302,12 @@ class PartitionRestore {
     const bool has_extra_half = has_new_half && saved_[*saved.other_half].values.empty();
     const bool is_equal =
         std::ranges::is_permutation(present.values, saved.values) &&
-        (saved.is_counter || !ExpiresSooner(present.expires_in_ms, ShortestTtl(saved.ttl_ms)));
+        (saved.is_counter || !HasWrongTtl(present.expires_in_ms, ShortestTtl(saved.ttl_ms)));
     const bool is_deleted = present.values.empty() && !has_new_half;
     if (is_equal && !has_extra_half && !IsHalfRewritten(i)) return void(++figures_.equal);
     if (is_deleted && !Fills(i)) return void(++figures_.left_deleted);
     if (!is_deleted && !rules_.overwrites) return void(++figures_.left_different);
-    ++written_[saved.on.key];
+    batch_.CountWritten(saved.on.key);
     if (saved.values.size() > 1 && space_.target.policy == crdt::Policy::kLww) {
       ++figures_.lost_siblings;
     }
@@ -349,53 +326,50 @@ class PartitionRestore {
     }
   }
 
-  // Lengthens the TTL of each set, map or counter that would expire sooner than in the backup.
+  // Lengthens the TTL of each set, map or counter that would expire sooner than in the backup. An
+  // exact restore shortens it too.
   void RestoreWholeTtls() {
     std::set<std::pair<Bytes, api::Kind>> met;
     std::vector<api::Expire> wanted;
     CallCommands reads, writes;
+    const api::EndRule rule = IsExact() ? api::EndRule::kAlways : api::EndRule::kIfLater;
     for (const SavedValue& saved : saved_) {
       const api::Kind kind = crdt::KindOf(saved.on.element);
       if (kind == api::Kind::kRegister || saved.values.empty()) continue;
-      if (unserved_.contains(saved.on.key) || !met.emplace(saved.on.key, kind).second) continue;
+      if (batch_.IsUnserved(saved.on.key) || !met.emplace(saved.on.key, kind).second) continue;
       const api::OnKey whole{space_.target.name, saved.on.key, saved.on.options};
-      wanted.push_back({whole, saved.whole_ttl_ms, api::EndRule::kIfLater, kind});
+      wanted.push_back({whole, saved.whole_ttl_ms, rule, kind});
       reads.push_back(kind == api::Kind::kCounter ? api::KeyCommand(api::GetCounter{saved.on})
                                                   : api::List{whole, kind, {}, {}, {}, 1});
     }
-    const CallAnswers present = Send(reads);
+    const CallAnswers present = batch_.Read(reads);
     for (std::size_t i = 0; i < wanted.size(); ++i) {
-      if (ExpiresSooner(present[i].expires_in_ms, wanted[i].expires_in_ms)) {
+      if (HasWrongTtl(present[i].expires_in_ms, wanted[i].expires_in_ms)) {
         writes.emplace_back(wanted[i]);
       }
     }
-    for (const api::ClientAnswer& answer : Send(writes)) {
+    for (const api::ClientAnswer& answer : batch_.Write(writes)) {
       if (answer.status == api::Status::kOk) figures_.written += answer.values.size();
     }
   }
 
-  const Session& session_;
-  const RestoreLock& lock_;
+  const RestoreTarget& target_;
   const api::NamespaceMatch& space_;
   const KeyRules rules_;
   KeysRestored& figures_;
+  KeyBatch batch_;
   const std::uint64_t began_ms_;
   std::vector<SavedValue> saved_;
   std::set<std::pair<Bytes, api::Kind>> given_ttls_;
   CallAnswers present_;  // It has the same indexes as `saved_`.
   std::set<Place> cleared_;
-  std::map<Bytes, std::uint64_t> written_;  // by key
-  std::map<Bytes, std::string> failures_;   // Each key has the first reason.
-  std::set<Bytes> unserved_;                // These keys have failed in a way that may pass.
-  std::optional<std::string> refusal_;      // The token is not good for this namespace.
+  std::set<Bytes> existing_;  // Something of these keys was there.
 };
 
 }  // namespace
 
-Result<Done> RestoreKeys(const Session& session, const RestoreLock& lock,
-                         const api::NamespaceMatch& space, const WholeKeys& rows, KeyRules rules,
-                         KeysRestored& figures) {
-  return PartitionRestore(session, lock, space, rows, rules, figures).Run();
+Result<Done> RestoreKeys(const RestoreTarget& target, const WholeKeys& rows, KeyRules rules) {
+  return PartitionRestore(target, rows, rules).Run();
 }
 
 }  // namespace meridian::cli

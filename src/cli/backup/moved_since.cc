@@ -1,7 +1,9 @@
 #include "cli/backup/moved_since.h"
 
+#include <optional>
 #include <set>
 
+#include "topology/databases.h"
 #include "topology/key_moves.h"
 #include "topology/key_routing.h"
 #include "topology/prefix_settings.h"
@@ -99,6 +101,29 @@ std::vector<MovedPrefix> PrefixesGainedSince(const api::SavedRegion& saved,
 }
 
 // The rows of a snapshot cannot be sorted by key, and they replace all keys of the namespace.
+Result<Done> RequireSameKeyRange(const api::SavedRegion& saved, const topology::Topology& target,
+                                 const api::NamespaceMatch& match) {
+  if (target.key_move) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "--exact cannot run during a move of keys; wait for `meridian topology status`");
+  }
+  const topology::Topology undivided;
+  const topology::Topology& then = saved.topology ? *saved.topology : undivided;
+  if (!match.has_same_ids || target.committed_moves <= then.committed_moves) return Done{};
+  // A database of the backup says itself which keys the namespace had.
+  const auto database_in = [&](const topology::Topology& topology) {
+    const auto numbers = topology::DatabaseNumbersOf(topology);
+    const auto found = numbers.find(match.target.id);
+    return found == numbers.end() ? std::nullopt : std::optional(found->second);
+  };
+  const bool has_joined =
+      saved.topology ? database_in(then) != database_in(target) : !match.target.prefixes.empty();
+  if (!has_joined) return Done{};
+  return Fail(ErrorCode::kInvalidArgument,
+              "--exact would delete the keys that were moved into namespace " + match.target.name +
+                  " after the backup; take a later one");
+}
+
 std::string ObjectionToSnapshot(const api::SavedRegion& saved, const topology::Topology& target,
                                 const api::NamespaceMatch& match) {
   const std::string& name = match.target.name;

@@ -32,6 +32,11 @@ std::vector<MovedPrefix> PrefixesGainedSince(const api::SavedRegion& saved,
                                              const topology::Topology& target,
                                              const api::NamespaceMatch& match);
 
+// Fails if the namespace may have keys that were moved into it, and that the backup cannot tell
+// from new ones.
+Result<Done> RequireSameKeyRange(const api::SavedRegion& saved, const topology::Topology& target,
+                                 const api::NamespaceMatch& match);
+
 // Returns why the snapshot of a home cannot replace the keys of that namespace, or an empty text.
 std::string ObjectionToSnapshot(const api::SavedRegion& saved, const topology::Topology& target,
                                 const api::NamespaceMatch& match);

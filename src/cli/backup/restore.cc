@@ -12,6 +12,7 @@
 #include "cli/backup/backup_check.h"
 #include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_restore.h"
+#include "cli/backup/moved_since.h"
 #include "cli/backup/open_backup.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/region_copies.h"
@@ -163,13 +164,18 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
       is_by_rows && !options.forces ? RequireNoRewrites(backup, *plan, *target) : Done{};
   if (!is_safe) return BackupFailed(is_safe.error());
   const int code = is_by_rows ? RestoreRows(backup, *plan, *target)
-                              : RestoreByWrites(common, options, backup, *plan, *target);
+                              : RestoreByWrites({common, options, backup, *plan, *target});
   if (code != kExitOk && code != kExitNo) return code;
   return std::max(code, RestoreHomesOf(terms, plan->region));
 }
 
 int RestoreHome(const CommonOptions& common, const RestoreOptions& options,
                 const OpenBackup& backup, const SavedHome& home) {
+  if (options.is_exact || options.is_dry_run || !options.pattern.empty()) {
+    Complain("namespace " + options.space + " is in a home, which is restored only as a whole; " +
+             "--match, --exact and --dry-run are for merged namespaces");
+    return kExitUsage;
+  }
   const auto target = TopologyOrComplain(common);
   if (!target) return kExitUsage;
   if (const auto done = RevokeInSameSystem(options, backup.manifest, *target); !done)
@@ -184,9 +190,14 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
+  const auto is_safe =
+      options.is_exact ? RequireSameKeyRange(backup.saved, *target, plan->matches.front()) : Done{};
+  if (!is_safe) return BackupFailed(is_safe.error());
+  const ValueRestoreTerms terms{common, options, backup, *plan, *target};
+  if (const std::optional<int> code = EndAfterPreview(terms)) return *code;
   if (const auto done = RevokeInSameSystem(options, backup.manifest, *target); !done)
     return BackupFailed(done.error());
-  return RestoreByWrites(common, options, backup, *plan, *target);
+  return RestoreByWrites(terms);
 }
 
 // A backup that has lost its manifest cannot be told from one that was interrupted.
@@ -223,8 +234,10 @@ int RestoreFromBackup(const CommonOptions& common, RestoreOptions options) {
              "; the latest is " + std::to_string(*latest));
     return kExitUsage;
   }
-  if (options.undeletes && !options.is_of_keys)
-    return Complain("--undelete requires --key or --namespace"), kExitUsage;
+  if ((options.undeletes || options.is_exact || options.is_dry_run) && !options.is_of_keys) {
+    Complain("--undelete, --exact and --dry-run require --key, --match or --namespace");
+    return kExitUsage;
+  }
   Result<Manifest> manifest = folder.Open(options.number != 0 ? options.number : *latest);
   if (!manifest) return UnreadableBackup(folder, manifest.error());
   if (options.number == 0) WarnOfLaterRun(folder, *latest);

@@ -22,6 +22,7 @@ struct RestoreOptions : KeyOptions {
   std::uint64_t number = 0;    // 0: the latest
   std::string saved_topology;  // The file, for a backup that has none.
   std::string home;
+  Bytes pattern;  // If it is empty, all keys match.
   std::vector<std::string> without;
   std::vector<std::string> renames;
   std::size_t streams = kDefaultStreams;
@@ -29,6 +30,9 @@ struct RestoreOptions : KeyOptions {
   bool shows_topology = false;
   bool is_of_keys = false;
   bool undeletes = false;
+  bool is_exact = false;
+  bool is_dry_run = false;
+  bool yes = false;
   bool replaces = false;
   bool forces = false;
 };

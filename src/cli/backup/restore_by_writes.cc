@@ -1,26 +1,23 @@
 #include "cli/backup/restore_by_writes.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstdio>
 #include <optional>
 #include <set>
 
 #include "api/admin_event.h"
 #include "base/capability.h"
-#include "base/hash.h"
+#include "cli/admin/consent.h"
 #include "cli/backup/admin_records.h"
-#include "cli/backup/key_restore.h"
-#include "cli/backup/moved_keys_filter.h"
 #include "cli/backup/moved_since.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/patience.h"
-#include "cli/backup/region_copies.h"
 #include "cli/backup/restore_lock.h"
 #include "cli/backup/shortfall.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/text.h"
+#include "io/process/this_process.h"
 
 namespace meridian::cli {
 namespace {
@@ -28,20 +25,6 @@ namespace {
 // The writes of another region's restore may be on their way.
 constexpr Duration kEarlierRestorePatience = std::chrono::seconds(30);
 constexpr const char* kFromDigest = ", from a backup with the digest ";
-
-// A system that was made anew from the same file has the same ids, and has deleted nothing. It is
-// known by the fact that no region has seen any of the saved writes.
-bool IsProvedNew(const topology::Topology& target, RegionId first, crdt::PartitionKey partition,
-                 const crdt::SeenVector& saved) {
-  const auto has_none = [&](RegionId region) {
-    const auto seen = RegionCopies(target, *target.FindRegion(region)).SeenOf(partition);
-    return seen && seen->Common(saved).empty();
-  };
-  return has_none(first) && std::ranges::all_of(target.FindPlacement(partition.placement)->replicas,
-                                                [&](const auto& one) {
-                                                  return one.first == first || has_none(one.first);
-                                                });
-}
 
 // Returns false if the backup has no rows of the namespace's placement.
 Result<bool> IsNewToNamespace(const OpenBackup& backup, const api::NamespaceMatch& match,
@@ -54,28 +37,6 @@ Result<bool> IsNewToNamespace(const OpenBackup& backup, const api::NamespaceMatc
   const auto seen = SeenByChain(files, SavedPartition::Of(backup.manifest, file->partition));
   if (!seen) return seen.failure();
   return IsProvedNew(target, region, file->partition, *seen);
-}
-
-int ReportWritten(const KeysRestored& figures) {
-  std::printf("%s rewritten, %s unchanged, %s deleted since%s\n",
-              FormatCount(figures.written).c_str(), FormatCount(figures.equal).c_str(),
-              FormatCount(figures.left_deleted).c_str(),
-              figures.left_deleted == 0 ? "" : " (--undelete brings them back)");
-  if (figures.left_different != 0) {
-    Complain(FormatCount(figures.left_different) +
-             " have another value here, and were left unchanged; --namespace overwrites them");
-  }
-  if (figures.lost_siblings != 0) {
-    Complain(FormatCount(figures.lost_siblings) +
-             " had concurrent values, of which the policy lww keeps only one");
-  }
-  const std::string failed = FormatCount(figures.failed_keys) + " keys were not restored in full";
-  if (figures.was_unavailable) {
-    return RestoreFailed({ErrorCode::kIo, failed + "; run it again"}, figures.may_have_written);
-  }
-  if (figures.failed_keys != 0) Complain(failed);
-  return figures.left_different + figures.lost_siblings + figures.failed_keys == 0 ? kExitOk
-                                                                                   : kExitNo;
 }
 
 // The servers cannot tell these writes from others, so they are told.
@@ -117,67 +78,21 @@ std::string TakeOutRestored(const Manifest& manifest, const topology::Topology& 
   return names;
 }
 
-std::size_t BytesOfRows(const WholeKeys& rows) {
-  std::size_t bytes = 0;
-  for (const auto& [key, row] : rows) bytes += key.size() + Encode(row).size();
-  return bytes;
+int LogAndWrite(const ValueRestoreTerms& terms, const RestoreLock& lock, bool adds) {
+  const topology::Region& region = *terms.target.FindRegion(terms.plan.region);
+  for (const api::NamespaceMatch& match : terms.plan.matches) {
+    LogRestore(region, match.target.name);
+    if (!terms.options.is_of_keys) LogRestore(region, NoteOfOrigin(terms.backup.manifest, match));
+  }
+  return WriteValues(terms, lock, adds);
 }
 
-int WriteValues(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
-                const api::RestorePlan& plan, const topology::Topology& target,
-                const RestoreLock& lock, bool adds) {
-  options.region = target.FindRegion(plan.region)->name;
-  options.allows_empty_key = true;
-  options.follows_prefixes = false;
-  // The default namespace may be in a home, for which there is no session.
-  if (!plan.matches.empty()) options.space = plan.matches.front().target.name;
-  const auto session = Session::Open(common, options);
-  if (!session) return kExitUsage;
-  for (const api::NamespaceMatch& match : plan.matches) {
-    LogRestore(*target.FindRegion(plan.region), match.target.name);
-    if (!options.is_of_keys)
-      LogRestore(*target.FindRegion(plan.region), NoteOfOrigin(backup.manifest, match));
-  }
-  std::vector<crdt::PartitionKey> partitions = PartitionsToRestore(backup.manifest, plan);
-  if (!options.key.empty()) {
-    const auto bits = static_cast<unsigned>(std::countr_zero(backup.manifest.partitions));
-    const PartitionId of_key = PartitionOf(TokenOf(plan.matches[0].saved.id, options.key), bits);
-    std::erase_if(partitions, [&](crdt::PartitionKey one) { return one.partition != of_key; });
-  }
-  KeysRestored figures;
-  MovedKeysFilter moved(target, options.key);
-  std::optional<bool> is_new;  // The first partition with rows decides.
-  const auto restore = [&](crdt::PartitionKey partition, std::size_t) {
-    const auto write = [&](const crdt::SeenVector& seen, const WholeKeys& rows) -> Result<Done> {
-      if (options.key.empty()) backup.folder.cap().Pace(BytesOfRows(rows));
-      for (const api::NamespaceMatch& match : plan.matches) {
-        if (match.saved.placement != partition.placement) continue;
-        const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
-        if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, seen);
-        const KeyRules rules{fills || *is_new, options.is_of_keys, adds};
-        const std::optional<WholeKeys> served = moved.ServedOf(rows, match);
-        auto done = RestoreKeys(*session, lock, match, served ? *served : rows, rules, figures);
-        if (!done) return done;
-      }
-      return Done{};
-    };
-    return ForWholeKeys(backup.folder, SavedPartition::Of(backup.manifest, partition), write);
-  };
-  const auto done = ForPartitions(
-      "restore " + (options.is_of_keys ? options.space : options.region), partitions, 1, restore);
-  if (!done) return RestoreFailed(done.error(), figures.may_have_written);
-  if (moved.Report()) return std::max<int>(ReportWritten(figures), kExitNo);
-  if (options.is_of_keys &&
-      figures.written + figures.equal + figures.left_deleted + figures.failed_keys == 0)
-    return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
-  return ReportWritten(figures);
-}
-
-int WriteRegion(const CommonOptions& common, const RestoreOptions& options,
-                const OpenBackup& backup, api::RestorePlan plan, const topology::Topology& target,
-                const RestoreLock& lock) {
-  const std::string left = options.forces ? "" : TakeOutRestored(backup.manifest, target, plan);
-  const int code = WriteValues(common, options, backup, plan, target, lock, true);
+int WriteRegion(const ValueRestoreTerms& terms, const RestoreLock& lock) {
+  api::RestorePlan plan = terms.plan;
+  const std::string left =
+      terms.options.forces ? "" : TakeOutRestored(terms.backup.manifest, terms.target, plan);
+  const int code =
+      LogAndWrite({terms.common, terms.options, terms.backup, plan, terms.target}, lock, true);
   if (left.empty()) return code;
   Complain("not restored, because a backup with other contents was written there by name: " + left +
            ". Backups do not merge that way, so deleted keys could return. Accept that with "
@@ -205,9 +120,10 @@ Result<std::unique_ptr<RestoreLock>> AwaitOtherRestores(const api::RestorePlan& 
 
 // The backup is compared with one region's values. So a write that the region lacks is not undone,
 // and an earlier restore that it lacks would be added to its counters once more.
-int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
-                    const OpenBackup& backup, const api::RestorePlan& plan,
-                    const topology::Topology& target) {
+int RestoreByWrites(const ValueRestoreTerms& terms) {
+  const RestoreOptions& options = terms.options;
+  const api::RestorePlan& plan = terms.plan;
+  const topology::Topology& target = terms.target;
   const Result<std::unique_ptr<RestoreLock>> taken = AwaitOtherRestores(plan, target);
   if (!taken) return BackupFailed(taken.error());
   const RestoreLock& lock = **taken;
@@ -218,10 +134,8 @@ int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
   Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
   backlog.is_possible |= !lock.gaps().empty();
   backlog.reasons += lock.gaps();
-  if (backlog.IsRuledOut()) {
-    return options.is_of_keys ? WriteValues(common, options, backup, plan, target, lock, true)
-                              : WriteRegion(common, options, backup, plan, target, lock);
-  }
+  if (backlog.IsRuledOut())
+    return options.is_of_keys ? LogAndWrite(terms, lock, true) : WriteRegion(terms, lock);
   const std::string& region = target.FindRegion(plan.region)->name;
   if (!options.is_of_keys && !options.forces) {
     Complain("no value was written, because counters would count twice if " + region +
@@ -229,11 +143,28 @@ int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
              backlog.reasons);
     return kExitUsage;
   }
-  const int code = WriteValues(common, options, backup, plan, target, lock, options.forces);
+  const int code = LogAndWrite(terms, lock, options.forces);
   Complain("writes that " + region +
            " has not received are not undone; repeat this when `meridian region check` is safe" +
            (options.forces ? "." : ", or accept that with --force.") + backlog.reasons);
   return code == kExitOk && !options.forces ? kExitNo : code;
+}
+
+// Scripts are asked nothing, so only a restore that removes data needs their --yes.
+std::optional<int> EndAfterPreview(const ValueRestoreTerms& terms) {
+  const RestoreOptions& options = terms.options;
+  const bool asks = !options.yes && (options.is_exact || io::CanAskPerson());
+  if (!options.is_dry_run && !asks) return std::nullopt;
+  ChangePreview preview(options.is_dry_run);
+  const int code = PreviewValues(terms, preview);
+  if (code != kExitOk && code != kExitNo) return code;
+  const std::string summary = preview.Summary(terms.plan.matches.front().target.name);
+  if (options.is_dry_run) return std::printf("%s\n", summary.c_str()), code;
+  if (preview.IsEmpty()) return code == kExitOk ? std::nullopt : std::optional(code);
+  std::vector<std::string> lines{summary + ". For example:"};
+  for (const std::string& example : preview.Examples()) lines.push_back("  " + example);
+  lines.emplace_back("--dry-run lists them all");
+  return RefusalFor(lines, false);
 }
 
 // What a restore by writes has added to a counter is a new increment. Saved rows count beside it,

@@ -2,15 +2,18 @@
 
 #pragma once
 
-#include "cli/backup/open_backup.h"
-#include "cli/backup/restore.h"
+#include <optional>
+
+#include "cli/backup/value_restore.h"
 
 namespace meridian::cli {
 
+// Shows what a restore of one namespace would change, if the options or a terminal call for that.
+// Returns the exit code, or nothing if the restore is to go on.
+std::optional<int> EndAfterPreview(const ValueRestoreTerms& terms);
+
 // Returns the exit code.
-int RestoreByWrites(const CommonOptions& common, const RestoreOptions& options,
-                    const OpenBackup& backup, const api::RestorePlan& plan,
-                    const topology::Topology& target);
+int RestoreByWrites(const ValueRestoreTerms& terms);
 
 // Fails if saved rows would count beside what a restore by writes has added.
 Result<Done> RequireNoRewrites(const OpenBackup& backup, const api::RestorePlan& plan,

@@ -37,8 +37,12 @@ bool IsTerminal() {
   return ::isatty(STDERR_FILENO) == 1;
 }
 
+bool CanAskPerson() {
+  return ::isatty(STDIN_FILENO) == 1 && IsTerminal();
+}
+
 std::optional<std::string> AskPerson(const std::string& question) {
-  if (::isatty(STDIN_FILENO) != 1 || !IsTerminal()) return std::nullopt;
+  if (!CanAskPerson()) return std::nullopt;
   std::fputs(question.c_str(), stderr);
   std::string line;
   for (int symbol = 0; (symbol = std::getc(stdin)) != EOF && symbol != '\n';) {

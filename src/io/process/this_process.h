@@ -20,6 +20,7 @@ void SetEnvironmentVariable(const std::string& name, const std::string& value);
 // Whether people watch the standard error, and how wide it is.
 bool IsTerminal();
 std::size_t TerminalColumns();
+bool CanAskPerson();
 // What a person at a terminal types after the question; nothing when there is nobody to ask.
 std::optional<std::string> AskPerson(const std::string& question);
 struct TerminalSize {
