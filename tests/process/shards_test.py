@@ -113,6 +113,9 @@ class ShardsTest(SandboxTest):
                 plan = self.shell("meridian topology apply fewer.yaml", 2)
                 self.assertIn("us-east-3 does not answer: the change of shards waits", plan)
                 self.assertIn("its other shards", plan)
+                self.shell("meridian topology apply fewer.yaml --yes")
+                self.says("meridian topology plan next.yaml", 0, "has 4 shards, had 2")
+                self.says("meridian topology plan fewer.yaml", 0, "nothing changes")
                 self.shell("meridian dev up")
                 self.apply(topology(2))
             finally:

@@ -161,6 +161,7 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   const bool moves_keys = !SurveyKeyMove(told->serving.topology, next, plan).empty();
   for (const std::string& refusal : plan.refusals) Complain(refusal);
   if (!plan.refusals.empty()) return kExitNo;
+  CountChangesFromDecided(told->serving.topology, told->topology, next, plan);
   if (!has_epoch || moves_keys) PrintPlan(told->serving.topology, next, plan);
   if (const auto refused = RefusalFor(RisksOf(*told, plan, next), options.yes)) return *refused;
   ChangeOptions order = options;

@@ -133,19 +133,21 @@ struct Present {
   topology::Layout layout;
   bool is_in_force = false;
   std::string caveat;  // empty: the nodes that decide say so
+  std::optional<topology::Topology> decided{};
 };
 
 // The nodes that decide know best. While none of them answers, those of another region know what
 // was applied; only when nobody answers the file is all there is.
 Present PresentOf(const topology::Topology& file, bool offline) {
   if (auto told = offline ? std::nullopt : AskDecidingRegion(file)) {
-    return {std::move(told->serving), true, ""};
+    return {std::move(told->serving), true, "", std::move(told->topology)};
   }
   if (auto told = offline ? std::nullopt : AskInForce(file)) {
     const std::string deciding = told->topology.DecidingRegion()->name;
     return {std::move(told->serving), true,
             "no node of " + deciding +
-                " answers, where changes are decided: nothing can be applied until they do"};
+                " answers, where changes are decided: nothing can be applied until they do",
+            std::move(told->topology)};
   }
   return {{file, {}, FirstTablesOf(file)},
           false,
@@ -167,6 +169,7 @@ int Plan(const CommonOptions& common, const PlanOptions& options) {
     before.epoch = {std::max<std::uint64_t>(file->topology.epoch.value, 2) - 1};
   }
   auto [next, plan] = topology::PlanFile(present.layout, *file);
+  if (present.decided) CountChangesFromDecided(before, *present.decided, next, plan);
   const nlohmann::json moved_keys =
       present.is_in_force ? SurveyKeyMove(before, next, plan) : nlohmann::json::array();
   const PartitionSizes sizes = options.offline ? PartitionSizes{} : AskSizes(before, next, plan);

@@ -244,6 +244,18 @@ json RegionJson(const RegionPlan& region, const PartitionSizes& sizes) {
 
 }  // namespace
 
+void CountChangesFromDecided(const topology::Topology& serving, const topology::Topology& decided,
+                             const topology::Topology& next, topology::TopologyPlan& plan) {
+  if (topology::Compare(serving, decided).changes.empty()) return;
+  for (const std::string& change : topology::Compare(serving, next).changes)
+    std::erase(plan.changes, change);
+  const std::vector<std::string> changes = topology::Compare(decided, next).changes;
+  plan.changes.insert(plan.changes.begin(), changes.begin(), changes.end());
+  plan.notes.push_back("the change to epoch " + std::to_string(decided.epoch.value) +
+                       " is not complete, so replicas are counted from before it; a region that "
+                       "has completed it moves them from where they are now");
+}
+
 std::string PlanText(const topology::TopologyPlan& plan, const PartitionSizes& sizes) {
   std::string text = Lines("changes:", plan.changes);
   if (plan.changes.empty()) text = "nothing changes\n";

@@ -30,6 +30,11 @@ struct RegionSizes {
 // Regions that were not asked are not in it.
 using PartitionSizes = std::map<RegionId, RegionSizes>;
 
+// A plan counts from the topology that serves. If a later one is decided already, this makes it
+// list its changes from that one, and say so.
+void CountChangesFromDecided(const topology::Topology& serving, const topology::Topology& decided,
+                             const topology::Topology& next, topology::TopologyPlan& plan);
+
 std::string PlanText(const topology::TopologyPlan& plan, const PartitionSizes& sizes);
 nlohmann::json PlanJson(const topology::TopologyPlan& plan, const PartitionSizes& sizes);
 
