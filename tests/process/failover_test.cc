@@ -105,6 +105,7 @@ TEST(FailoverTest, AnUndoInARegionThatLacksTheMistakeIsNoSuccess) {
   ASSERT_EQ(cluster.Meridian({"dev", "cut", "us-east", "eu-west"}).code, 0);
   ASSERT_EQ(cluster.Meridian({"put", "ada", "new", "-r", "us-east"}).code, 0);
   const std::vector<std::string> undo{"restore", backup, "--key", "ada"};
+  ExpectSaid(cluster.Meridian({"restore", backup, "--key", "ada", "--dry-run"}), 1, "not undone");
   ExpectSaid(cluster.Meridian(undo), 1, "eu-west lacks 1 ");
   ASSERT_EQ(cluster.Meridian({"dev", "heal", "us-east", "eu-west"}).code, 0);
   ExpectSaid(cluster.Meridian({"region", "check", "eu-west", "--wait", "60"}), 0, "safe");

@@ -124,11 +124,12 @@ class ExactRestoreTest(SandboxTest):
         self.assertEqual(values_of(client),
                          {b"user:1": b"ada", b"user:2": (b"a",), b"balance": b"6", b"other": b"1"})
         client.many([("DEL", "user:2"), ("HSET", "user:2", "a", 1)])
-        for key in "user:2", "other":
-            self.says(f"{RESTORE} --key {key} --exact --yes", 0, "1 removed")
+        self.says(f"{RESTORE} --key user:2 --exact --yes", 0, "changed: 1 rewritten")
+        self.says(f"{RESTORE} --key other --exact --yes", 0, "0 brought back, 1 deleted")
         self.assertEqual(values_of(client),
                          {b"user:1": b"ada", b"user:2": (b"a",), b"balance": b"6"})
-        self.says(f"{RESTORE} --match 'none*'", 1, "the backup has nothing of it")
+        for options in "", "--exact --yes", "--exact --dry-run":
+            self.says(f"{RESTORE} --match 'none*' {options}", 1, "nothing of it in namespace cache")
         self.says("meridian restore saved --dry-run", 2, "require --key, --match or --namespace")
 
     def test_a_key_with_siblings_loses_every_kind_and_half_that_it_got(self) -> None:

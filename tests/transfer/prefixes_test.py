@@ -106,6 +106,8 @@ class PrefixesTest(SandboxTest):
         self.says("meridian restore backups --backup 1 -n sessions --exact --yes", 1,
                   "keys are not deleted, because their prefix belonged to another namespace")
         self.assertEqual(scanned(client), sorted(wanted))
+        self.says("meridian restore backups -n app --match 'rl:*' --exact --dry-run", 0,
+                  "no key of namespace sessions would change")
         self.says("meridian restore backups -n app --replace --dry-run", 2, "only as a whole")
 
         saved = self.box.run("restore", "backups", "--show-topology")

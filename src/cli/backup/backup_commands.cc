@@ -95,7 +95,7 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                    "A directory or s3:// URL written by `meridian backup`")
       ->required();
   restore->add_option("--backup", options->number, "The backup's number (default: the latest)")
-      ->check(CLI::PositiveNumber);
+      ->check(CLI::Range(1, 1'000'000'000).description(""));
   restore->add_option("--region,-r", options->region,
                       "The target region (default: the one that was backed up)");
   auto* space = restore->add_option(
@@ -127,6 +127,7 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   auto* check = restore->add_flag(
       "--check", options->only_checks,
       "Only compare the backup with its checksums and Merkle roots; exit code 1 if it is damaged");
+  check->excludes("--exact", "--dry-run");
   restore->add_flag("--show-topology", options->shows_topology, "Only print the backup's topology")
       ->excludes(check, space, key, match);
   AddStreamsOption(*restore, options->streams);

@@ -1,4 +1,4 @@
-// Counts the keys that a restore would change, and lists them or keeps some as examples.
+// Counts the keys that a restore changes or would change, and lists them or keeps some as examples.
 //
 //     rewrite cart
 //     delete junk
@@ -17,16 +17,17 @@ namespace meridian::cli {
 
 enum class KeyChange : std::uint8_t { kRewrite, kBringBack, kDelete };
 
-class ChangePreview {
+class ChangedKeys {
  public:
   // If it `lists`, it prints a line for each key at once.
-  explicit ChangePreview(bool lists) : lists_(lists) {}
+  explicit ChangedKeys(bool lists) : lists_(lists) {}
 
   // Requires that no key is added twice.
   void Add(const Bytes& key, KeyChange change);
 
   bool IsEmpty() const { return Total() == 0; }
-  std::string Summary(const std::string& space) const;
+  // `verb` is "changed" or "would change".
+  std::string Summary(const std::string& space, const std::string& verb) const;
   // Returns the lines of the first few keys of each kind of change.
   std::vector<std::string> Examples() const;
 

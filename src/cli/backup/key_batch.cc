@@ -35,10 +35,9 @@ CallAnswers KeyBatch::Read(const CallCommands& reads) {
 }
 
 CallAnswers KeyBatch::Write(const CallCommands& writes) {
-  if (target_.preview == nullptr) return Send(writes);
   for (const client::CallCommand& write : writes)
     changed_.insert(api::OnKeyOf(std::get<api::KeyCommand>(write)).key);
-  return CallAnswers(writes.size());
+  return target_.is_preview ? CallAnswers(writes.size()) : Send(writes);
 }
 
 CallAnswers KeyBatch::Send(const CallCommands& commands) {
@@ -62,13 +61,12 @@ void KeyBatch::NoteFailure(const Bytes& key, const api::ClientAnswer& answer, st
 }
 
 Result<Done> KeyBatch::Report(const std::function<KeyChange(const Bytes& key)>& change_of) {
-  if (refusal_) return Fail(ErrorCode::kIo, *refusal_);
+  if (refusal_) return Fail(ErrorCode::kInvalidArgument, *refusal_);
   if (auto held = target_.lock.Confirm(); !held) return held;
   KeysRestored& figures = target_.figures;
   for (const auto& [key, count] : written_) figures.written += HasFailed(key) ? 0 : count;
-  for (const auto& [key, count] : removed_) figures.removed += HasFailed(key) ? 0 : count;
   for (const Bytes& key : changed_) {
-    if (!HasFailed(key)) target_.preview->Add(key, change_of(key));
+    if (!HasFailed(key)) target_.changed.Add(key, change_of(key));
   }
   for (const auto& [key, reason] : failures_) {
     std::string line = "namespace ";

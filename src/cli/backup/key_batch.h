@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "api/restore_plan.h"
-#include "cli/backup/change_preview.h"
+#include "cli/backup/changed_keys.h"
 #include "cli/backup/restore_lock.h"
 #include "cli/data/session.h"
 
@@ -25,7 +25,6 @@ using CallAnswers = std::vector<api::ClientAnswer>;
 struct KeysRestored {
   std::uint64_t written = 0;  // values, members, fields and counters
   std::uint64_t equal = 0;
-  std::uint64_t removed = 0;  // Here a whole set or map counts as one.
   std::uint64_t left_deleted = 0;
   std::uint64_t left_different = 0;
   std::uint64_t lost_siblings = 0;  // Written, but under a policy that keeps one value.
@@ -40,7 +39,8 @@ struct RestoreTarget {
   const RestoreLock& lock;
   const api::NamespaceMatch& space;
   KeysRestored& figures;
-  ChangePreview* preview = nullptr;  // If there is one, it gets the keys and nothing is written.
+  ChangedKeys& changed;
+  bool is_preview = false;  // Nothing is written.
 };
 
 class KeyBatch {
@@ -53,7 +53,6 @@ class KeyBatch {
 
   void NoteFailure(const Bytes& key, const api::ClientAnswer& answer, std::string reason);
   void CountWritten(const Bytes& key) { ++written_[key]; }
-  void CountRemoved(const Bytes& key) { ++removed_[key]; }
   bool HasFailed(const Bytes& key) const { return failures_.contains(key); }
   // The key has failed in a way that may pass.
   bool IsUnserved(const Bytes& key) const { return unserved_.contains(key); }
@@ -70,7 +69,6 @@ class KeyBatch {
   std::set<Bytes> changed_;
   std::set<Bytes> unserved_;
   std::map<Bytes, std::uint64_t> written_;
-  std::map<Bytes, std::uint64_t> removed_;
   std::map<Bytes, std::string> failures_;  // Each key has the first reason.
   std::optional<std::string> refusal_;     // The token is not good for this namespace.
 };

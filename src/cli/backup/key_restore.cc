@@ -236,7 +236,7 @@ class PartitionRestore {
   // Adds the large amounts whose counters the writes have created.
   void AddRemainders(std::vector<api::Increment> amounts, const CallCommands& writes,
                      const CallAnswers& written) {
-    if (amounts.empty() || target_.preview != nullptr) return;
+    if (amounts.empty() || target_.is_preview) return;
     std::set<Place> created;
     for (std::size_t i = 0; i < writes.size(); ++i) {
       const auto* const first = api::WriteIn<api::Increment>(std::get<api::KeyCommand>(writes[i]));

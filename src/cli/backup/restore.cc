@@ -209,12 +209,16 @@ void WarnOfLaterRun(const BackupFolder& folder, std::uint64_t latest) {
            std::to_string(latest) + " is used");
 }
 
-// A key is looked for in the namespace that had its prefix, unless the operator matches the names.
+// A key or pattern is looked for in the namespace that had its prefix, unless the operator matches
+// the names.
 std::string SavedNamespaceFor(const RestoreOptions& options, const api::SavedRegion& saved) {
   const topology::Namespace* const named =
       saved.topology ? saved.topology->FindNamespace(options.space) : nullptr;
-  if (named == nullptr || options.key.empty() || !options.renames.empty()) return options.space;
-  return NamespaceOfKey(*saved.topology, named->id, options.key).name;
+  if (named == nullptr || !options.renames.empty()) return options.space;
+  if (!options.key.empty()) return NamespaceOfKey(*saved.topology, named->id, options.key).name;
+  const topology::Namespace& of_pattern =
+      NamespaceOfKey(*saved.topology, named->id, options.PrefixOfPattern());
+  return of_pattern.prefixes.empty() ? options.space : of_pattern.name;
 }
 
 }  // namespace

@@ -18,6 +18,9 @@
 namespace meridian::cli {
 
 struct RestoreOptions : KeyOptions {
+  // All keys that match begin so.
+  Bytes PrefixOfPattern() const { return pattern.substr(0, pattern.find_first_of("*?[\\")); }
+
   BackupPlace place;
   std::uint64_t number = 0;    // 0: the latest
   std::string saved_topology;  // The file, for a backup that has none.

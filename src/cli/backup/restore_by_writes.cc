@@ -8,6 +8,7 @@
 #include "api/admin_event.h"
 #include "base/capability.h"
 #include "cli/admin/consent.h"
+#include "cli/admin/utc_text.h"
 #include "cli/backup/admin_records.h"
 #include "cli/backup/moved_since.h"
 #include "cli/backup/partition_walk.h"
@@ -100,6 +101,29 @@ int WriteRegion(const ValueRestoreTerms& terms, const RestoreLock& lock) {
   return std::max<int>(code, kExitNo);
 }
 
+Backlog BacklogAt(const ValueRestoreTerms& terms) {
+  const auto is_shared = [&](const api::NamespaceMatch& match) {
+    return terms.target.FindPlacement(match.target.placement)->IsShared();
+  };
+  if (std::ranges::none_of(terms.plan.matches, is_shared)) return {};
+  return BacklogOf(terms.target, terms.plan.region,
+                   terms.options.is_of_keys ? kCatchUpPatience : kEarlierRestorePatience);
+}
+
+// Takes the exit code of the restore or its preview, and returns that of the command.
+int ReportBacklog(const ValueRestoreTerms& terms, const Backlog& backlog, int code) {
+  if (backlog.IsRuledOut() || code == kExitUsage) return code;
+  const std::string& region = terms.target.FindRegion(terms.plan.region)->name;
+  if (code != kExitOk && code != kExitNo) {
+    Complain("if " + region + " cannot serve, name another with --region." + backlog.reasons);
+    return code;
+  }
+  Complain("writes that " + region + " has not received are not undone; repeat this when " +
+           "`meridian region check " + region + "` is safe" +
+           (terms.options.forces ? "." : ", or accept that with --force.") + backlog.reasons);
+  return terms.options.forces ? code : kExitNo;
+}
+
 // Nodes of release 0.5 grant no leases.
 Result<std::unique_ptr<RestoreLock>> AwaitOtherRestores(const api::RestorePlan& plan,
                                                         const topology::Topology& target) {
@@ -127,11 +151,7 @@ int RestoreByWrites(const ValueRestoreTerms& terms) {
   const Result<std::unique_ptr<RestoreLock>> taken = AwaitOtherRestores(plan, target);
   if (!taken) return BackupFailed(taken.error());
   const RestoreLock& lock = **taken;
-  const bool is_shared = std::ranges::any_of(plan.matches, [&](const api::NamespaceMatch& match) {
-    return target.FindPlacement(match.target.placement)->IsShared();
-  });
-  const Duration patience = options.is_of_keys ? kCatchUpPatience : kEarlierRestorePatience;
-  Backlog backlog = is_shared ? BacklogOf(target, plan.region, patience) : Backlog{};
+  Backlog backlog = BacklogAt(terms);
   backlog.is_possible |= !lock.gaps().empty();
   backlog.reasons += lock.gaps();
   if (backlog.IsRuledOut())
@@ -143,11 +163,7 @@ int RestoreByWrites(const ValueRestoreTerms& terms) {
              backlog.reasons);
     return kExitUsage;
   }
-  const int code = LogAndWrite(terms, lock, options.forces);
-  Complain("writes that " + region +
-           " has not received are not undone; repeat this when `meridian region check` is safe" +
-           (options.forces ? "." : ", or accept that with --force.") + backlog.reasons);
-  return code == kExitOk && !options.forces ? kExitNo : code;
+  return ReportBacklog(terms, backlog, LogAndWrite(terms, lock, options.forces));
 }
 
 // Scripts are asked nothing, so only a restore that removes data needs their --yes.
@@ -155,14 +171,19 @@ std::optional<int> EndAfterPreview(const ValueRestoreTerms& terms) {
   const RestoreOptions& options = terms.options;
   const bool asks = !options.yes && (options.is_exact || io::CanAskPerson());
   if (!options.is_dry_run && !asks) return std::nullopt;
-  ChangePreview preview(options.is_dry_run);
-  const int code = PreviewValues(terms, preview);
+  ChangedKeys changed(options.is_dry_run);
+  const Backlog backlog = BacklogAt(terms);
+  const int code = ReportBacklog(
+      terms, backlog, PreviewValues(terms, changed, backlog.IsRuledOut() || options.forces));
   if (code != kExitOk && code != kExitNo) return code;
-  const std::string summary = preview.Summary(terms.plan.matches.front().target.name);
+  const Manifest& manifest = terms.backup.manifest;
+  const std::string summary =
+      "by backup " + std::to_string(manifest.number) + " of " + UtcText(manifest.began_ms) + ", " +
+      changed.Summary(terms.plan.matches.front().target.name, "would change");
   if (options.is_dry_run) return std::printf("%s\n", summary.c_str()), code;
-  if (preview.IsEmpty()) return code == kExitOk ? std::nullopt : std::optional(code);
+  if (changed.IsEmpty()) return code == kExitOk ? std::nullopt : std::optional(code);
   std::vector<std::string> lines{summary + ". For example:"};
-  for (const std::string& example : preview.Examples()) lines.push_back("  " + example);
+  for (const std::string& example : changed.Examples()) lines.push_back("  " + example);
   lines.emplace_back("--dry-run lists them all");
   return RefusalFor(lines, false);
 }

@@ -23,6 +23,8 @@ std::uint64_t HashOfKind(ByteView key, api::Kind kind) {
 // Returns an empty page for an answer that has none.
 template <class Page>
 Result<Page> PageInAnswer(const api::ClientAnswer& answer) {
+  if (answer.status == api::Status::kForbidden)
+    return Fail(ErrorCode::kInvalidArgument, answer.message);
   if (answer.status > api::Status::kNotFound) return Fail(ErrorCode::kIo, answer.message);
   return answer.values.empty() ? Page{} : Decode<Page>(answer.values[0]);
 }
@@ -92,7 +94,7 @@ class EntryComparison {
       const CallAnswers answers = batch.Read({asked.begin(), asked.end()});
       for (std::size_t i = 0; i < asked.size(); ++i) {
         const Result<api::ElementPage> page = PageInAnswer<api::ElementPage>(answers[i]);
-        if (page) Compare(std::move(asked[i]), *page, batch);
+        if (page) Compare(std::move(asked[i]), *page);
         if (!page) batch.NoteFailure(asked[i].key, answers[i], page.error().message);
       }
     }
@@ -100,7 +102,7 @@ class EntryComparison {
   }
 
  private:
-  void Compare(api::List list, const api::ElementPage& page, KeyBatch& batch) {
+  void Compare(api::List list, const api::ElementPage& page) {
     for (const api::ListedElement& entry : page.elements) {
       const api::Clear clear{{list.space, list.key, {}, crdt::ElementOfName(list.kind, entry.name)},
                              list.kind};
@@ -108,7 +110,6 @@ class EntryComparison {
       const bool has_count = halves_.contains({list.key, clear.element, true});
       if (!has_value && !has_count) {
         surplus_.added.emplace_back(clear);
-        batch.CountRemoved(list.key);
       } else if (crdt::HasValues(list.kind) &&
                  ((entry.count && !has_count) || (!entry.values.empty() && !has_value))) {
         surplus_.mixed.emplace_back(clear);
@@ -176,7 +177,6 @@ Result<KindsByKey> RemoveSurplusKeys(const RestoreTarget& target, const SavedKin
 void RemoveKinds(const RestoreTarget& target, const KindsByKey& kinds, KeyBatch& batch) {
   CallCommands deletions;
   for (const auto& [key, of_key] : kinds) {
-    batch.CountRemoved(key);
     for (const api::Kind kind : of_key) {
       const api::OnKey on = WholeKeyIn(target, key);
       deletions.emplace_back(kind == api::Kind::kRegister ? api::KeyCommand(api::Delete{on})

@@ -38,12 +38,13 @@ WholeKeys RowsMatching(const WholeKeys& rows, ByteView pattern) {
 class ValueRestore {
  public:
   ValueRestore(const ValueRestoreTerms& terms, const Session& session, const RestoreLock& lock,
-               ChangePreview* preview)
+               ChangedKeys& changed, bool is_preview)
       : terms_(terms),
         options_(terms.options),
         session_(session),
         lock_(lock),
-        preview_(preview),
+        changed_(changed),
+        is_preview_(is_preview),
         moved_(terms.target, options_.key) {}
 
   int Run(bool adds) {
@@ -52,17 +53,19 @@ class ValueRestore {
                              const WholeKeys& rows) {
       return Restore(partition, seen, rows, adds);
     };
-    if (done) done = ForChosenKeys(preview_ != nullptr ? "compare " : "restore ", restore);
+    if (done) done = ForChosenKeys(is_preview_ ? "compare " : "restore ", restore);
     if (!done) return RestoreFailed(done.error(), figures_.may_have_written);
     if (uncovered_ != 0) {
       Complain(FormatCount(uncovered_) + " keys are not deleted, because their prefix belonged " +
                "to another namespace in the backup");
     }
     if (moved_.Report() || uncovered_ != 0) return std::max<int>(Report(), kExitNo);
-    const std::uint64_t met = figures_.written + figures_.equal + figures_.removed +
-                              figures_.left_deleted + figures_.failed_keys;
-    if (met != 0 || !options_.is_of_keys || options_.is_exact) return Report();
-    return Complain("the backup has nothing of it in namespace " + session_.space), kExitNo;
+    const std::uint64_t met =
+        figures_.written + figures_.equal + figures_.left_deleted + figures_.failed_keys;
+    if (met != 0 || !changed_.IsEmpty() || !options_.is_of_keys) return Report();
+    Complain("the backup has nothing of it in namespace " + session_.space +
+             (options_.is_exact ? ", and there is nothing to delete" : ""));
+    return kExitNo;
   }
 
  private:
@@ -70,7 +73,7 @@ class ValueRestore {
       std::function<Result<Done>(crdt::PartitionKey, const crdt::SeenVector&, const WholeKeys&)>;
 
   RestoreTarget TargetOf(const api::NamespaceMatch& match) {
-    return {session_, lock_, match, figures_, preview_};
+    return {session_, lock_, match, figures_, changed_, is_preview_};
   }
 
   Result<Done> ForChosenKeys(const std::string& verb, const Step& step) const {
@@ -113,8 +116,8 @@ class ValueRestore {
       uncovered_ += is_covered ? 0 : 1;
       return is_covered;
     };
-    Result<KindsByKey> kinds = RemoveSurplusKeys(
-        TargetOf(match), saved, pattern.substr(0, pattern.find_first_of("*?[\\")), may_remove);
+    Result<KindsByKey> kinds =
+        RemoveSurplusKeys(TargetOf(match), saved, options_.PrefixOfPattern(), may_remove);
     if (!kinds) return kinds.failure();
     surplus_kinds_ = std::move(*kinds);
     return Done{};
@@ -140,13 +143,13 @@ class ValueRestore {
   void PrintFigures() const {
     const std::string deleted = FormatCount(figures_.left_deleted) + " deleted since";
     const char* const advice = figures_.left_deleted == 0 ? "" : " (--undelete brings them back)";
-    if (preview_ == nullptr) {
-      const std::string rest =
-          options_.is_exact ? FormatCount(figures_.removed) + " removed" : deleted;
+    if (is_preview_) {
+      if (figures_.left_deleted != 0) std::printf("%s%s\n", deleted.c_str(), advice);
+    } else if (options_.is_exact) {
+      std::printf("%s\n", changed_.Summary(session_.space, "changed").c_str());
+    } else {
       std::printf("%s rewritten, %s unchanged, %s%s\n", FormatCount(figures_.written).c_str(),
-                  FormatCount(figures_.equal).c_str(), rest.c_str(), advice);
-    } else if (figures_.left_deleted != 0) {
-      std::printf("%s%s\n", deleted.c_str(), advice);
+                  FormatCount(figures_.equal).c_str(), deleted.c_str(), advice);
     }
   }
 
@@ -162,7 +165,7 @@ class ValueRestore {
     }
     const std::string failed =
         FormatCount(figures_.failed_keys) +
-        (preview_ != nullptr ? " keys could not be compared" : " keys were not restored in full");
+        (is_preview_ ? " keys would not be restored in full" : " keys were not restored in full");
     if (figures_.was_unavailable)
       return RestoreFailed({ErrorCode::kIo, failed + "; run it again"}, figures_.may_have_written);
     if (figures_.failed_keys != 0) Complain(failed);
@@ -175,7 +178,8 @@ class ValueRestore {
   const RestoreOptions& options_;
   const Session& session_;
   const RestoreLock& lock_;
-  ChangePreview* const preview_;
+  ChangedKeys& changed_;
+  const bool is_preview_;
   MovedKeysFilter moved_;
   KeysRestored figures_;
   KindsByKey surplus_kinds_;
@@ -183,8 +187,8 @@ class ValueRestore {
   std::optional<bool> is_new_;   // The first partition with rows decides.
 };
 
-int RunValueRestore(const ValueRestoreTerms& terms, const RestoreLock& lock, ChangePreview* preview,
-                    bool adds) {
+int RunValueRestore(const ValueRestoreTerms& terms, const RestoreLock& lock, ChangedKeys& changed,
+                    bool is_preview, bool adds) {
   KeyOptions place = static_cast<const KeyOptions&>(terms.options);
   place.region = terms.target.FindRegion(terms.plan.region)->name;
   place.allows_empty_key = true;
@@ -192,19 +196,20 @@ int RunValueRestore(const ValueRestoreTerms& terms, const RestoreLock& lock, Cha
   // The default namespace may be in a home, for which there is no session.
   if (!terms.plan.matches.empty()) place.space = terms.plan.matches.front().target.name;
   const auto session = Session::Open(terms.common, place);
-  return session ? ValueRestore(terms, *session, lock, preview).Run(adds) : kExitUsage;
+  return session ? ValueRestore(terms, *session, lock, changed, is_preview).Run(adds) : kExitUsage;
 }
 
 }  // namespace
 
 int WriteValues(const ValueRestoreTerms& terms, const RestoreLock& lock, bool adds) {
-  return RunValueRestore(terms, lock, nullptr, adds);
+  ChangedKeys changed(/*lists=*/false);
+  return RunValueRestore(terms, lock, changed, /*is_preview=*/false, adds);
 }
 
-int PreviewValues(const ValueRestoreTerms& terms, ChangePreview& preview) {
+int PreviewValues(const ValueRestoreTerms& terms, ChangedKeys& changed, bool adds) {
   const auto unlocked = RestoreLock::Take(terms.target, {}, {});
   if (!unlocked) return BackupFailed(unlocked.error());
-  return RunValueRestore(terms, **unlocked, &preview, true);
+  return RunValueRestore(terms, **unlocked, changed, /*is_preview=*/true, adds);
 }
 
 bool IsProvedNew(const topology::Topology& target, RegionId first, crdt::PartitionKey partition,

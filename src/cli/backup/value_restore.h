@@ -3,7 +3,7 @@
 #pragma once
 
 #include "api/restore_plan.h"
-#include "cli/backup/change_preview.h"
+#include "cli/backup/changed_keys.h"
 #include "cli/backup/open_backup.h"
 #include "cli/backup/restore.h"
 #include "cli/backup/restore_lock.h"
@@ -21,7 +21,7 @@ struct ValueRestoreTerms {
 // These report, and return the exit code. Counters are adjusted only if it `adds`.
 int WriteValues(const ValueRestoreTerms& terms, const RestoreLock& lock, bool adds);
 // It needs no lock, and leaves no trace.
-int PreviewValues(const ValueRestoreTerms& terms, ChangePreview& preview);
+int PreviewValues(const ValueRestoreTerms& terms, ChangedKeys& changed, bool adds);
 
 // A system that was made anew from the same file has the same ids, and has deleted nothing. It is
 // known by the fact that no region has seen any of the saved writes.
