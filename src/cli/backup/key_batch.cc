@@ -1,7 +1,5 @@
 #include "cli/backup/key_batch.h"
 
-#include <utility>
-
 #include "api/pages.h"
 #include "api/typed_steps.h"
 #include "cli/text.h"
@@ -49,15 +47,16 @@ CallAnswers KeyBatch::Send(const CallCommands& commands) {
     asked_.insert(key);
     target_.figures.may_have_written |=
         api::IsWrite(command) && (answer.maybe || answer.status == api::Status::kOk);
-    if (auto reason = FailureIn(command, answer)) NoteFailure(key, answer, *std::move(reason));
+    if (const auto reason = FailureIn(command, answer)) NoteFailure(key, answer, *reason);
   }
   return answers;
 }
 
-void KeyBatch::NoteFailure(const Bytes& key, const api::ClientAnswer& answer, std::string reason) {
+void KeyBatch::NoteFailure(const Bytes& key, const api::ClientAnswer& answer,
+                           const std::string& reason) {
   if (answer.status == api::Status::kForbidden) refusal_ = reason;
   if (client::IsWorthRetrying(answer.status)) unserved_.insert(key);
-  failures_.try_emplace(key, std::move(reason));
+  failures_.try_emplace(key, reason);
 }
 
 Result<Done> KeyBatch::Report(const std::function<KeyChange(const Bytes& key)>& change_of) {

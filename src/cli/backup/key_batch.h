@@ -51,7 +51,7 @@ class KeyBatch {
   CallAnswers Read(const CallCommands& reads);
   CallAnswers Write(const CallCommands& writes);
 
-  void NoteFailure(const Bytes& key, const api::ClientAnswer& answer, std::string reason);
+  void NoteFailure(const Bytes& key, const api::ClientAnswer& answer, const std::string& reason);
   void CountWritten(const Bytes& key) { ++written_[key]; }
   bool HasFailed(const Bytes& key) const { return failures_.contains(key); }
   // The key has failed in a way that may pass.
