@@ -132,6 +132,14 @@ class ExactRestoreTest(SandboxTest):
             self.says(f"{RESTORE} --match 'none*' {options}", 1, "nothing of it in namespace cache")
         self.says("meridian restore saved --dry-run", 2, "require --key, --match or --namespace")
 
+    def test_a_token_that_only_reads_is_refused_as_wrong_usage(self) -> None:
+        self.sandbox(options="--encrypted")
+        self.shell("meridian credentials token viewer --role read")
+        self.shell("meridian put a 1 && meridian backup saved && meridian put junk 1")
+        self.says("meridian --credentials home/credentials/viewer.keys "
+                  "restore saved -n default --exact --yes", 2, "has the role read")
+        self.shell("meridian get junk")
+
     def test_a_key_with_siblings_loses_every_kind_and_half_that_it_got(self) -> None:
         self.sandbox()
         self.shell("meridian put a 1 && meridian map put b name ada && meridian backup saved")
